@@ -64,7 +64,7 @@ test("an organization publishes its first event", SMOKE, async () => {
   await organization.getByLabel("Price (").fill("15.50");
   await organization.getByLabel("Quantity").fill("2");
   await expect(organization.getByRole("main").getByText("Saved", { exact: true })).toBeVisible();
-  await organization.getByRole("button", { name: "Publish" }).click();
+  await organization.getByRole("button", { name: "Publish", exact: true }).click();
   await organization.getByRole("link", { name: "View event", exact: true }).click();
   await expect(organization.getByRole("heading", { name: TITLE, level: 1 })).toBeVisible();
   await expect(organization).toHaveURL(new RegExp(`/events/notte-${runId}-`));

@@ -104,7 +104,7 @@ test("a draft that was published in another tab is not deleted", async () => {
   await expect(firstTab.locator("#event-poster img")).toBeVisible();
   await firstTab.getByLabel("Date", { exact: true }).fill("2099-06-01");
   await firstTab.getByLabel("Start time").fill("22:00");
-  await firstTab.getByRole("button", { name: "Publish" }).click();
+  await firstTab.getByRole("button", { name: "Publish", exact: true }).click();
   await expect(firstTab.getByRole("button", { name: "Share" })).toBeVisible();
   await secondTab.getByRole("button", { name: "Delete draft" }).click();
   await secondTab.getByRole("dialog").getByRole("button", { name: "Delete draft" }).click();
