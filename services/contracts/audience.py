@@ -79,7 +79,7 @@ class SegmentSize(msgspec.Struct, frozen=True):
 class ContactQuery(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """Selects the subscribers of a segment whose contact ID is greater than `after`."""
 
-    segment: Segment = Segment()
+    segment: Segment
     after: str = ""
     limit: Annotated[int, Meta(ge=1, le=MAX_CONTACT_IDS)] = MAX_CONTACT_IDS
 

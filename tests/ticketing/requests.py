@@ -826,6 +826,7 @@ async def _contact_request(scene: Scene, route_case: RouteCase) -> Call:
 async def _internal_audience_request(scene: Scene, route_case: RouteCase) -> Call:
     contact_id = await _new_contact(scene)
     bodies: dict[str, Any] = {
+        "contact-ids": {"segment": {}},
         "recipients": {"contactIds": [contact_id]},
         "suppressions": {"contactId": contact_id, "reason": "bounce"},
     }

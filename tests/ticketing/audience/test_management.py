@@ -104,8 +104,10 @@ async def test_import_needs_a_declaration_and_is_all_or_nothing(club: Club) -> N
     summary = await club.audience("GET", "", params={"wordingLanguage": "it"})
     assert (record["wording"], record["origin"]) == (summary["declaration"], "Door list")
 
-    first = await club.internal(contract.CONTACT_IDS_PATH, {"limit": 1_000})
-    last = await club.internal(contract.CONTACT_IDS_PATH, {"after": first["contactIds"][-1]})
+    first = await club.internal(contract.CONTACT_IDS_PATH, {"segment": {}, "limit": 1_000})
+    last = await club.internal(
+        contract.CONTACT_IDS_PATH, {"segment": {}, "after": first["contactIds"][-1]}
+    )
     assert (first["hasMore"], last["hasMore"]) == (True, False)
     assert len({*first["contactIds"], *last["contactIds"]}) == summary["subscribers"] == 1_001
 
