@@ -56,7 +56,7 @@ class SeriesInput(Input, frozen=True, kw_only=True):
     weeks_ahead: Annotated[int, WEEKS_AHEAD] = DEFAULT_WEEKS_AHEAD
 
 
-class SeriesChangeInput(Input, frozen=True, kw_only=True):
+class SeriesChangeInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """A change of a series. Omitted fields change nothing."""
 
     rule: Annotated[
