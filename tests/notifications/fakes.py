@@ -135,6 +135,9 @@ class Notifications:
             if row.created_at > since or event_id in {*row.about, *row.more_event_ids}
         ]
 
+    async def pass_on_bursts(self, event_id: str) -> None:
+        raise NotImplementedError(f"hiding the event {event_id} needs the MongoDB repository")
+
     async def save_contents(self, notifications: Sequence[Notification]) -> None:
         for item in notifications:
             self.rows[item.id] = item
