@@ -136,7 +136,8 @@ class Notifications:
         ]
 
     async def pass_on_bursts(self, event_id: str) -> None:
-        raise NotImplementedError(f"hiding the event {event_id} needs the MongoDB repository")
+        if any(event_id in row.about and row.more_event_ids for row in self.rows.values()):
+            raise NotImplementedError("passing on a burst needs the MongoDB repository")
 
     async def save_contents(self, notifications: Sequence[Notification]) -> None:
         for item in notifications:
