@@ -120,7 +120,7 @@ test("a render error shows the error page, and retrying recovers", async ({ page
   const link = page.locator("article a").first();
   const title = await link.innerText();
   const path = await link.getAttribute("href");
-  const url = `/api${path?.slice(3)}`;
+  const url = `/api${path?.slice(3).split("?")[0]}`;
   const json = { ...(await (await page.request.get(url)).json()), timeZone: "Invalid/Zone" };
   await page.route(`**${url}`, (route) => route.fulfill({ json }), { times: 1 });
   await link.click();
