@@ -34,7 +34,7 @@ class NightEdits:
         if new.status is not Status.PUBLISHED:
             return new
         if series.is_private and not new.is_unlisted:
-            # A listed night shows the series' ID to everybody.
+            # A listed night makes the series' ID public.
             series = replace(series, is_private=False)
             await self.series.save(series)
         is_first = series.awaited_id == new.id

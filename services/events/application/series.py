@@ -52,7 +52,7 @@ _ID_NAMESPACE = uuid.UUID("6f1d3c0a-52b7-5e49-9a38-0c7e4b2d91f6")
 
 
 class PublicSeries(msgspec.Struct, frozen=True):
-    """What everybody may see of a series. `cover` is its next night, or else its last one."""
+    """The public data of a series. `cover` is its next night, or else its last one."""
 
     series: Series
     cover: Event

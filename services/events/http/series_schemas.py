@@ -167,7 +167,7 @@ class ScheduleView(View, frozen=True, kw_only=True):
 
 
 class PublicSeriesView(View, frozen=True, kw_only=True):
-    """A series, for everybody. The title and poster are those of its next or last night."""
+    """The public view of a series. The title and poster are those of its next or last night."""
 
     series_id: Annotated[str, about("ID of the series.")]
     slug: Annotated[str, about("Name in the permanent URL `/series/<slug>`.")]

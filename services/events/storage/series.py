@@ -112,7 +112,7 @@ class MongoSeries:
     async def latest_published_night(
         self, series_id: str, visibility: Visibility, *, unlisted: bool = False
     ) -> Event | None:
-        """Return the last night that everybody may see. With `unlisted`, it can be unlisted."""
+        """Return the last public night. With `unlisted`, it can be unlisted."""
         published = {"status": {"$ne": Status.DRAFT.value}} if unlisted else filters.PUBLIC
         query = filters.all_of([published, filters.NOT_ARCHIVED, filters.not_hidden(visibility)])
         return next(iter(await self._nights(series_id, query, [("endsAt", -1)], 1)), None)

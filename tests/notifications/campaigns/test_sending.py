@@ -100,7 +100,7 @@ async def test_workers_that_select_the_same_deliveries_share_none(site: Site) ->
     ("command", "reply"),
     [("MAIL", HANG_UP), ("DATA", HANG_UP), ("RCPT", "554 5.7.1 Relay access denied")],
 )
-async def test_server_failure_in_the_middle_skips_nobody(
+async def test_server_failure_in_the_middle_skips_no_recipient(
     site: Site, command: str, reply: str
 ) -> None:
     names = site.subscribe(24)

@@ -59,7 +59,7 @@ async def test_only_the_ticked_host_gets_the_buyer_with_the_shown_wording(backen
     await backend.restrict("profile", co_host.id)
 
 
-async def test_unpaid_cancelled_and_unticked_orders_subscribe_nobody(club: Club) -> None:
+async def test_unpaid_cancelled_and_unticked_orders_add_no_contact(club: Club) -> None:
     backend = club.backend
     ticked = await club.ticked()
     paying, leaving, unticking = (Buyer(backend) for _ in range(3))

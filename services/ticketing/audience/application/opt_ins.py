@@ -26,7 +26,7 @@ class OptInUseCases:
     """Stores ticked checkboxes next to an order, so that its transaction does no further work.
 
     Args:
-        sends_email: whether the installation has an SMTP server. Nobody is asked without one.
+        sends_email: whether the installation has an SMTP server, which the checkboxes require.
     """
 
     events: Events

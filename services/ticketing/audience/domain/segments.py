@@ -20,7 +20,7 @@ class Condition(NamedTuple):
 def conditions(segment: Segment, events: Mapping[str, Event], now: datetime) -> list[Condition]:
     """Return the conditions of a segment, given the organization's own events by ID.
 
-    The ID of another organization's event matches nobody.
+    The ID of another organization's event matches no subscriber.
     """
 
     def since(days: int) -> frozenset[str]:
