@@ -396,9 +396,12 @@ async def test_empty_queue_in_use_is_not_recreated(
         return RabbitMQ(messaging_of(provisioned, vhost, queues), SINGLE, secrets)
 
     assert (await attempt(broker(), ReconcileContext(store, OWNER))).ready
-    async with await provisioned.rabbitmq() as admin:
-        assert await publish(admin, f"{name}/eventonight")
-        await admin.delete(f"queues/{name}/used/contents")
+    async with await provisioned.rabbitmq() as admin, await aio_pika.connect(vhost) as connection:
+        # The broker's metrics GC can drop the statistics of a closed channel before they are read,
+        # so this channel stays open. The management API closes its channel after each message.
+        exchange = await (await connection.channel()).get_exchange("eventonight")
+        await exchange.publish(aio_pika.Message(b"x"), "a.b")
+        (await admin.delete(f"queues/{name}/used/contents")).raise_for_status()
 
         async def counted() -> bool:
             queue = (await admin.get(f"queues/{name}/used")).json()
