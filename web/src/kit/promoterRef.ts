@@ -1,10 +1,22 @@
-/** The promoter's `ref` that a visit came with, remembered in memory per organizer (ADR 82). */
-import { watch } from "vue";
+/** The promoter's `ref` that a visit came with, remembered per organizer by the open tabs (ADR 82). */
+import { reactive, watch } from "vue";
 import { useRoute, useRouter, type LocationQuery } from "vue-router";
 import { tabStorage } from "@/kit/storage";
+import { openTabChannel } from "@/kit/tabs";
 
-const SIGN_IN_KEY = "authorization-refs";
-const refs = new Map<string, string>();
+type Refs = [organizerId: string, ref: string][];
+
+const STORAGE_KEY = "promoter-refs";
+const refs = reactive(new Map(tabStorage.getJson<Refs>(STORAGE_KEY)));
+const channel = openTabChannel(STORAGE_KEY);
+
+watch(refs, () => tabStorage.setItem(STORAGE_KEY, JSON.stringify([...refs])), { flush: "sync" });
+// A link that opens in a new tab gets no copy of the session storage, so the tab asks the others.
+channel.onmessage = ({ data }: MessageEvent<Refs | "request">) => {
+  if (data === "request") channel.postMessage([...refs]);
+  else for (const [id, ref] of data) if (!refs.has(id)) refs.set(id, ref);
+};
+channel.postMessage("request");
 
 /** Returns the `ref` in a query, unless it is malformed. */
 export function promoterRefOf(query: LocationQuery): string | undefined {
@@ -29,26 +41,14 @@ export function useRememberedRef(organizerId: () => string | undefined): void {
       void router.replace({ query: { ...route.query, ref }, hash: route.hash });
   }
 
-  takeRefsAfterSignIn();
   watch(
-    [organizerId, () => promoterRefOf(route.query)],
-    ([id, ref]) => {
+    [organizerId, () => promoterRefOf(route.query), () => refs.get(organizerId() ?? "")],
+    ([id, ref, remembered]) => {
       if (!id || !isOpen()) return;
       if (ref) refs.set(id, ref);
       // An immediate navigation would stop the router from scrolling to the top of the page.
-      else if (refs.has(id)) setTimeout(restore, 0, refs.get(id));
+      else if (remembered) setTimeout(restore, 0, remembered);
     },
     { immediate: true },
   );
-}
-
-/** Hands the refs over to the page load that follows a sign-in on Keycloak's page. */
-export function keepRefsDuringSignIn(): void {
-  if (refs.size) tabStorage.setItem(SIGN_IN_KEY, JSON.stringify([...refs]));
-}
-
-function takeRefsAfterSignIn(): void {
-  for (const [id, ref] of tabStorage.getJson<[string, string][]>(SIGN_IN_KEY) ?? [])
-    refs.set(id, ref);
-  tabStorage.removeItem(SIGN_IN_KEY);
 }

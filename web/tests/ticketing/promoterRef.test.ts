@@ -8,10 +8,29 @@ vi.mock("vue-router", () => ({
   useRouter: () => ({ replace: (to: object) => Object.assign(route, to) }),
 }));
 
+const channels: BroadcastChannel[] = [];
+vi.mock("@/kit/tabs", () => ({
+  openTabChannel: () => {
+    const channel = {} as BroadcastChannel;
+    channel.postMessage = (data: unknown) => {
+      for (const other of channels)
+        if (other !== channel) other.onmessage?.(new MessageEvent("message", { data }));
+    };
+    channels.push(channel);
+    return channel;
+  },
+}));
+
+const items = new Map<string, string>();
 let app: typeof import("@/kit/promoterRef");
 let page = effectScope();
 
 async function reload(): Promise<void> {
+  channels.length = 0;
+  await openTab();
+}
+
+async function openTab(): Promise<void> {
   page.stop();
   vi.resetModules();
   app = await import("@/kit/promoterRef");
@@ -29,7 +48,7 @@ async function open(id: string, organizerId: string, query = {}) {
 }
 
 beforeEach(async () => {
-  const items = new Map<string, string>();
+  items.clear();
   vi.stubGlobal("sessionStorage", {
     getItem: (key: string) => items.get(key) ?? null,
     setItem: (key: string, value: string) => items.set(key, value),
@@ -50,11 +69,18 @@ it("restores the ref on the pages of its organizer, and on no others", async () 
   });
 });
 
-it("keeps the ref across a sign-in, but not for a later visit", async () => {
+it("keeps the ref across a reload, but not after the last tab has closed", async () => {
   await open("friday", "club", { ref: "gianni" });
-  app.keepRefsDuringSignIn();
   await reload();
   expect(await open("friday", "club")).toEqual({ ref: "gianni" });
+  items.clear();
   await reload();
   expect(await open("friday", "club")).toEqual({});
+});
+
+it("gets the ref from a tab that is still open", async () => {
+  await open("friday", "club", { ref: "gianni" });
+  items.clear();
+  await openTab();
+  expect(await open("friday", "club")).toEqual({ ref: "gianni" });
 });

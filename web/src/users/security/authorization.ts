@@ -2,7 +2,6 @@
 import { body, users } from "@/api/client";
 import type { components } from "@/api/types/users";
 import { language } from "@/kit/language";
-import { keepRefsDuringSignIn } from "@/kit/promoterRef";
 import { tabStorage } from "@/kit/storage";
 
 type AuthorizationRequest = components["schemas"]["AuthorizationRequest"];
@@ -20,7 +19,6 @@ export async function authorize(next: string, username: string, add?: AddedFacto
   const request = { language: language.value, username, add };
   const { url } = await body(users.POST("/session/authorization", { body: request }));
   tabStorage.setItem(NEXT_KEY, next);
-  keepRefsDuringSignIn();
   location.assign(url);
 }
 
