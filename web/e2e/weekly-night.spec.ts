@@ -36,7 +36,6 @@ async function startPurchase(url: string): Promise<string> {
 }
 
 async function pay(): Promise<void> {
-  await guest.getByRole("button", { name: "Continue to payment" }).click();
   await guest.getByRole("button", { name: /^Pay 15/ }).click();
   await expect(guest.getByRole("heading", { name: "You're going!" })).toBeVisible({
     timeout: 30_000,
@@ -81,10 +80,25 @@ test("the organizer starts a weekly series with a standing promoter", async () =
 });
 
 test("a guest buys through the promoter's link, and opts in", async () => {
-  firstNightUrl = await startPurchase(promoterLink);
+  const firstTab = await guest.context().newPage();
+  await firstTab.goto(promoterLink);
+  await expect(firstTab).toHaveURL(/\/events\/weekly-/);
+  await expect(firstTab.getByRole("link", { name: "Get tickets" }).first()).toBeVisible();
+  // The guest continues in another tab, whose URL has no `ref`.
+  firstNightUrl = await startPurchase(new URL(firstTab.url()).pathname);
+  await expect(guest).toHaveURL(/ref=/);
+  await firstTab.close();
   const consent = guest.getByRole("checkbox", { name: new RegExp(runId) });
   await expect(consent).not.toBeChecked();
+  await guest.getByRole("button", { name: "Continue to payment" }).click();
+  await expect(guest.getByRole("button", { name: /^Pay 15/ })).toBeVisible();
+  const paymentUrl = guest.url();
+  await guest.goBack();
+  // The choice reaches the unpaid order without a click on the page's own button.
+  const update = guest.waitForResponse((response) => response.url().endsWith("/checkout-sessions"));
   await consent.check();
+  await update;
+  await guest.goto(paymentUrl);
   await pay();
 });
 
@@ -115,6 +129,7 @@ test("the organizer gets verified, and emails the guest about next week", async 
 test("the guest's next order shows the campaign as its source", async () => {
   const nextNightUrl = await startPurchase(await mailedLink(guest, email, /source=campaign/));
   expect(nextNightUrl).not.toBe(firstNightUrl);
+  await guest.getByRole("button", { name: "Continue to payment" }).click();
   await pay();
 
   await organizer.goto("/en/organizer/orders");

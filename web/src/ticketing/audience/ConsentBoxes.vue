@@ -1,11 +1,13 @@
 <script setup lang="ts">
 /** One checkbox for each host of an event. The server supplies and records the wording. */
 import { useQuery } from "@pinia/colada";
-import { computed, onUnmounted, ref, watch, watchEffect } from "vue";
+import { computed, nextTick, onUnmounted, ref, watch, watchEffect } from "vue";
 import { body, ticketing } from "@/api/client";
 import { language, t } from "@/kit/language";
+import { showToast } from "@/kit/toasts";
 import { loadTicks, optIns, saveTicks } from "@/ticketing/audience/optIns";
-import { currentHold } from "@/ticketing/buying/purchase";
+import { checkoutErrorMessage } from "@/ticketing/buying/errors";
+import { currentHold, resumePayment } from "@/ticketing/buying/purchase";
 import { hasVerifiedEmail, userId } from "@/users/session";
 
 const { eventId } = defineProps<{ eventId: string }>();
@@ -33,16 +35,37 @@ watchEffect(() => {
 watch(userId, (id) => id || (tickedIds.value = []));
 watch([tickedIds, userId], () => saveTicks(eventId, tickedIds.value));
 onUnmounted(() => (optIns.value = []));
+
+let update: Promise<unknown> = Promise.resolve();
+
+/** Sends a change to the unpaid order, because the Forward button also opens its payment page. */
+function updateOrder(): void {
+  update = update
+    .then(() => nextTick())
+    .then(() => {
+      const hold = currentHold(eventId);
+      return hold && resumePayment(eventId, hold);
+    })
+    .catch((error: unknown) => showToast(checkoutErrorMessage(error), "bad"));
+}
 </script>
 
 <template>
   <div v-if="requests.length" class="stack small">
     <label v-for="request in requests" :key="request.organizationId" class="small">
-      <input v-model="tickedIds" type="checkbox" :value="request.organizationId" />
+      <input
+        v-model="tickedIds"
+        type="checkbox"
+        :value="request.organizationId"
+        @change="updateOrder"
+      />
       <span>{{ request.wording }}</span>
     </label>
     <p v-if="isUnverified && tickedIds.length" class="notice small" role="status">
       {{ t("subscriptions.verifyFirst") }}
+    </p>
+    <p v-else-if="!userId && tickedIds.length" class="quiet small" role="status">
+      {{ t("subscriptions.signInAgain") }}
     </p>
   </div>
 </template>
