@@ -69,7 +69,7 @@ class RefundUseCases:
             ForbiddenError: the caller did not create the event, or many refunds need step-up.
             NotFoundError: no such order.
             InvalidError: a ticket does not belong to the order.
-            ConflictError: a ticket is not refundable or was given away, or the payment is disputed.
+            ConflictError: a ticket is not refundable or was not bought online, or is disputed.
         """
 
         async def work() -> Order:
@@ -118,8 +118,8 @@ class RefundUseCases:
         event = await get_event(self.events, order.event_id, caller.user_id)
         event.check_seller(caller.user_id)
         caller.check_event(order.event_id)
-        if order.guest is not None:
-            message = "orderId: was given away: remove the guest or revoke the tickets instead"
+        if order.is_issued_by_organizer:
+            message = "orderId: was not bought online: void the sale or revoke the tickets instead"
             raise ConflictError(message, field="orderId")
         return order
 

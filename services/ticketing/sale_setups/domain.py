@@ -12,7 +12,7 @@ from services.contracts.sale_setup import Setting
 from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.refund_policies import RefundPolicy
-from services.ticketing.core.domain.ticket_types import Phase, TicketType
+from services.ticketing.core.domain.ticket_types import DoorTerms, Phase, TicketType
 from services.ticketing.door.domain.settings import DEFAULT_GATE, DoorSettings
 from services.ticketing.door.domain.verdicts import Gate, Reentry
 
@@ -42,6 +42,7 @@ class TypeSetup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     passes_fee: bool
     is_hidden: bool
     serves_waiting_lists: bool
+    door_terms: DoorTerms | None = None
 
     @classmethod
     def of(cls, ticket_type: TicketType) -> "TypeSetup":

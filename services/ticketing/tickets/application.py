@@ -372,7 +372,7 @@ class TicketUseCases:
             )
             for order, ticket in tickets
         ]
-        has_no_profile = order.guest is not None or is_guest_buyer(holder_id)
+        has_no_profile = order.is_issued_by_organizer or is_guest_buyer(holder_id)
         has_ordered = order.language is not None and holder_id == order.user_id
         return (
             printable,

@@ -111,6 +111,7 @@ class _Tally:
     listed: Counter[str] = field(default_factory=Counter)
     awaiting_resale: Counter[str] = field(default_factory=Counter)
     waiting: Counter[str] = field(default_factory=Counter)
+    oversold: Counter[str] = field(default_factory=Counter)
     currencies: set[str] = field(default_factory=set)
     underpaid: list[str] = field(default_factory=list)
     received: int = 0
@@ -134,6 +135,10 @@ class _Tally:
         self.lost += payment.lost
         self.balance += payment.balance
         self.owed += order.owed
+        if order.door_sale and order.door_sale.is_oversold:
+            self.oversold.update(sold)
+        if order.is_issued_by_organizer:
+            return
         if total and not payment.received:
             self.unpaid += sum(ticket.status in SOLD for ticket in order.tickets)
         elif payment.received < total and order.has_tickets(*SOLD):
@@ -157,10 +162,10 @@ def _report(
         order_count=tally.order_count,
         unpaid=tally.unpaid,
         stock_problems=[
-            *_stock_problems(types, tally.held, tally.sold),
+            *_stock_problems(types, tally.held, tally.sold, tally.oversold),
             *_allotment_problems(types, tally.allotted, tally.listed, tally.awaiting_resale),
             *_waiting_problems(types, tally.waiting),
-            *_capacity_problems(types),
+            *_capacity_problems(types, tally.oversold.total()),
             *_missing_types(types, tally.held + tally.sold),
         ],
         money_problems=[
@@ -172,7 +177,7 @@ def _report(
 
 
 def _stock_problems(
-    types: Sequence[TicketType], held: Counter[str], sold: Counter[str]
+    types: Sequence[TicketType], held: Counter[str], sold: Counter[str], oversold: Counter[str]
 ) -> Sequence[str]:
     return [
         f"PROBLEM {ticket_type.name}: the stock counters are inconsistent "
@@ -180,7 +185,7 @@ def _stock_problems(
         for ticket_type in types
         if (ticket_type.held, ticket_type.sold) != (held[ticket_type.id], sold[ticket_type.id])
         or ticket_type.capacity != ticket_type.free + ticket_type.taken
-        or ticket_type.free < -ticket_type.overbooked
+        or ticket_type.free < -ticket_type.overbooked - oversold[ticket_type.id]
     ]
 
 
@@ -210,10 +215,11 @@ def _event_capacity(types: Sequence[TicketType]) -> int | None:
     return next((item.event_capacity for item in types if item.event_capacity), None)
 
 
-def _capacity_problems(types: Sequence[TicketType]) -> Sequence[str]:
+def _capacity_problems(types: Sequence[TicketType], oversold: int) -> Sequence[str]:
     capacity = _event_capacity(types)
     taken = sum(ticket_type.taken for ticket_type in types)
-    if capacity is not None and taken > capacity:
+    # The organizer sees offline sales beyond the capacity as conflicts. They are no bug.
+    if capacity is not None and taken - oversold > capacity:
         return [f"PROBLEM {taken} tickets are taken, but the event's capacity is {capacity}"]
     if with_event_capacity(types, capacity) != list(types):
         return ["PROBLEM the event-wide counts are outdated: set the event's capacity again"]

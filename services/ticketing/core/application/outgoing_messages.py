@@ -49,6 +49,8 @@ def order_changed(
         return []
     if after.guest is not None:
         return _guest_order_changed(before, after) if after.guest.email else []
+    if after.is_issued_by_organizer:
+        return []
     ids: dict[str, Any] = {
         "order_id": after.id,
         "order_number": after.number,

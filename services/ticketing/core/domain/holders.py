@@ -55,9 +55,9 @@ def as_seen_by_payer(order: Order) -> Order:
 def without_names(order: Order) -> Order:
     """Return what a suspended organizer sees of an order (ADR 96). Never store it.
 
-    Guest list entries and complimentary tickets are unchanged, since the organizer entered them.
+    An order that the organizer issued is unchanged, since the organizer entered its names.
     """
-    if order.guest is not None:
+    if order.is_issued_by_organizer:
         return order
     tickets = tuple(replace(ticket, attendee_name="") for ticket in order.tickets)
     return replace(order, user_id=DELETED_USER_ID, tickets=tickets)

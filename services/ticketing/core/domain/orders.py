@@ -419,6 +419,22 @@ class GuestListEntry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", 
     added_by: str | None = None
 
 
+class DoorSale(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """Marks an order that the box office sold. Its money is in a shift, not in `Order.payment`.
+
+    Args:
+        tender: "cash", "card" for the organizer's own terminal, or "free".
+        is_oversold: whether an offline device sold the tickets although too few were left.
+        is_voided: whether a lead has approved a void of the sale.
+    """
+
+    shift_id: str
+    device_id: str
+    tender: str
+    is_oversold: bool = False
+    is_voided: bool = False
+
+
 class GuestBuyer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """Marks an order that was bought without an account (ADR 81).
 
@@ -493,6 +509,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         amount_refunds: the amounts that the organizer refunded without revoking tickets, by the
             digest of the request's idempotency key.
         guest: set if the organizer gave the tickets away. No account owns such an order.
+        channel: set if the order is neither bought online nor given away. See `channels`.
+        door_sale: the shift and the tender of an order that the box office sold.
         valid_until: the cut-off time of a guest list entry, after which its guests cannot enter.
         dispute_history: when disputes were opened and closed.
         code: the promo code that the order was placed with.
@@ -535,6 +553,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     booking: Booking = Booking()
     refund_hold: RefundHold | None = None
     guest: GuestListEntry | None = None
+    channel: str | None = None
+    door_sale: DoorSale | None = None
     valid_until: datetime | None = None
     dispute_history: tuple[DisputeChange, ...] = ()
     code: AppliedCode | None = None
@@ -556,6 +576,14 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         """
         is_guest = self.guest_buyer is not None and self.user_id != DELETED_USER_ID
         return recipient_id(self.id) if is_guest else self.user_id
+
+    @property
+    def is_issued_by_organizer(self) -> bool:
+        """Whether no account owns the order, and the payment provider has none of its money.
+
+        This applies to every channel except the online sale. `user_id` is `DELETED_USER_ID`.
+        """
+        return self.guest is not None or self.channel is not None
 
     @property
     def has_failed_refund(self) -> bool:

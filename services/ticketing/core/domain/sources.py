@@ -6,12 +6,12 @@ Sources are plain strings, so that this release can read the sources that a late
 import re
 from typing import Final, NamedTuple
 
+from services.ticketing.core.domain.channels import channel_of
 from services.ticketing.core.domain.orders import Order
 
 CAMPAIGN: Final = "campaign"
 PROMOTER: Final = "promoter"
 DIRECT: Final = "direct"
-GUEST_LIST: Final = "guest-list"
 # Release 0.2.0 stored no source.
 UNKNOWN: Final = "unknown"
 # The sources that a link can claim. The server determines the others.
@@ -39,5 +39,5 @@ def attribute(source: str | None, campaign_id: str | None, *, has_promoter: bool
 
 
 def source_of(order: Order) -> str:
-    """Return the source that reports show for an order."""
-    return GUEST_LIST if order.guest else order.source or UNKNOWN
+    """Return the source that reports show for an order. Unless it is online, that is its channel."""
+    return channel_of(order) if order.is_issued_by_organizer else order.source or UNKNOWN

@@ -17,14 +17,15 @@ from services.ticketing.core.domain.orders import HELD, Order, Ticket
 AllotmentKind = Literal["offer", "code", "guest-list", "resale"]
 GUEST_LIST_OWNER: Final = "guest-list"
 OFFER_OWNER_PREFIX: Final = "offer:"
+DEVICE_OWNER_PREFIX: Final = "door:"
 
 
 class Allotment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """Tickets of one type that only one owner can take.
 
     Args:
-        owner_id: a promo code's ID, `GUEST_LIST_OWNER` or an `offer_owner`. It is empty for a
-            ticket that is listed for resale and is not part of an offer.
+        owner_id: a promo code's ID, `GUEST_LIST_OWNER`, an `offer_owner` or a `device_owner`. It is
+            empty for a ticket that is listed for resale and is not part of an offer.
         size: the number of tickets that were set aside, including those that are taken.
         remaining: the number of tickets that are not taken. They count as allotted stock.
         is_closed: whether released tickets become free instead of returning to the allotment.
@@ -85,10 +86,17 @@ def offer_owner(user_id: str) -> str:
     return OFFER_OWNER_PREFIX + user_id
 
 
+def device_owner(device_id: str) -> str:
+    """Return the `owner_id` of the allotments from which a door device sells while offline."""
+    return DEVICE_OWNER_PREFIX + device_id
+
+
 def owners_of(before: Order | None, after: Order) -> list[str]:
     """Return the owners whose allotments an order can take tickets from, in order of preference."""
     if after.guest is not None:
         return [GUEST_LIST_OWNER]
+    if after.is_issued_by_organizer:
+        return [device_owner(after.door_sale.device_id)] if after.door_sale else []
     # An offer is valid for one new order. A late payment must not consume a later offer.
     offers = [offer_owner(after.user_id)] if before is None else []
     return [*offers, *([after.code.id] if after.code else [])]
@@ -103,6 +111,7 @@ class StockChange(msgspec.Struct, frozen=True):
         taken_back: how many of the sold tickets return from a listing to their holder. They are
             not newly issued, so a lower quantity or a withdrawn ticket type does not stop them.
         needs_open_sale: whether the change is rejected unless the ticket type is on sale.
+        is_forced: whether the change records a sale that has happened, and is never rejected.
         version: if set, the change is rejected unless the ticket type has this version.
     """
 
@@ -117,6 +126,7 @@ class StockChange(msgspec.Struct, frozen=True):
     public: int = 0
     taken_back: int = 0
     needs_open_sale: bool = False
+    is_forced: bool = False
     version: int | None = None
 
     @property
@@ -301,7 +311,7 @@ def _choose_source(
         if allotment := _first_with_tickets(allotments, type_id, owner_id):
             return allotment
     free[type_id] -= 1
-    if free[type_id] >= 0 or GUEST_LIST_OWNER in owner_ids:
+    if free[type_id] >= 0:
         return None
     return _first_with_tickets(allotments, type_id, "")
 
@@ -332,6 +342,7 @@ class _Planner:
         self._stored = {allotment.id: allotment for allotment in allotments}
         self._allotments = dict(self._stored)
         self._free = defaultdict(int, free_by_type)
+        self._is_forced = before is None and bool(order.door_sale and order.door_sale.is_oversold)
         self._changes: list[StockChange] = []
         self._offer_type_ids: set[str] = set()
         self._discounts_listing = False
@@ -344,6 +355,7 @@ class _Planner:
             held=movement.held,
             sold=movement.sold,
             given_away=movement.sold if is_given_away else 0,
+            is_forced=self._is_forced,
         )
         source = self._allotments.get(ticket.allotment_id or "")
         if source is not None and source.is_closed:
@@ -359,8 +371,9 @@ class _Planner:
             source = self._next_source(ticket.type_id)
             if not self._fits_price(ticket, source):
                 return False
-            is_public = not is_given_away and not (source and source.owner_id)
-            needs_open_sale = not is_given_away and not self._is_redelivery
+            is_online = not self._order.is_issued_by_organizer
+            is_public = is_online and not (source and source.owner_id)
+            needs_open_sale = is_online and not self._is_redelivery
             change = replace(change, public=int(is_public), needs_open_sale=needs_open_sale)
             if (source and source.id) != ticket.allotment_id:
                 sourced = replace(ticket, allotment_id=source.id if source else None)
@@ -389,6 +402,9 @@ class _Planner:
 
     def _next_source(self, type_id: str) -> Allotment | None:
         source = _choose_source(type_id, self._owner_ids, self._allotments.values(), self._free)
+        if source is not None and source.kind == "resale" and self._order.is_issued_by_organizer:
+            # The holder of a listed ticket is refunded from the next buyer's online payment.
+            return None
         if source is not None and source.owner_id == offer_owner(self._order.user_id):
             self._offer_type_ids.add(type_id)
         return source

@@ -48,6 +48,30 @@ class Phase(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         return now < self.until and (self.quantity is None or position < self.quantity)
 
 
+class DoorPrice(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """A price at the box office, in minor units.
+
+    Args:
+        until_minutes: when the price ends, in minutes after the event's start on the venue's clock.
+            It is None for a price that lasts until the door closes.
+    """
+
+    price: int
+    until_minutes: int | None = None
+
+
+class DoorTerms(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """How the box office sells a ticket type.
+
+    Args:
+        prices: the prices, in the order in which they apply.
+        offline_quota: how many tickets each selling device sets aside for offline sales.
+    """
+
+    prices: tuple[DoorPrice, ...]
+    offline_quota: int
+
+
 class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """One kind of ticket of an event.
 
@@ -82,6 +106,7 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         fee: the platform fee when the event's first ticket type was created.
         passes_fee: whether the buyer pays the fee on top of the price.
         vat_rate: the VAT rate in basis points. Prices include VAT.
+        door_terms: set if the box office sells the type.
     """
 
     id: str
@@ -122,6 +147,7 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     event_free: int | None = None
     event_waiting: int = 0
     is_hidden: bool = False
+    door_terms: DoorTerms | None = None
 
     @property
     def is_paid(self) -> bool:
@@ -176,6 +202,8 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     def allows(self, change: StockChange) -> bool:
         """Return whether a stock change is possible. This check prevents overselling."""
+        if change.is_forced:
+            return True
         issued = change.held + change.sold - change.taken_back
         # The quantity can be lowered after tickets were allotted.
         exceeds_quantity = issued > 0 and self.held + self.sold + issued > self.capacity

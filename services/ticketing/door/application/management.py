@@ -110,16 +110,25 @@ class DoorManagement:
         return settings.with_reentry_since(stored, now)
 
     async def add_device(
-        self, caller: Identity, event_id: str, *, name: str, kind: DeviceKind, gate_id: str
+        self,
+        caller: Identity,
+        event_id: str,
+        *,
+        name: str,
+        kind: DeviceKind,
+        gate_id: str,
+        can_sell: bool = False,
     ) -> tuple[Device, str]:
         """Add a device, and return it with its pairing URL.
 
         Raises:
-            ForbiddenError: the caller has not stepped up.
+            ForbiddenError: the caller has not stepped up, or is a co-host who wants to sell.
             InvalidError: the gate does not exist.
             ConflictError: the event is over or has too many devices, or the gate is taken.
         """
         event = await self._event(caller, event_id)
+        if can_sell:
+            event.check_seller(caller.user_id)
         # A device downloads the attendee list, and it outlives the caller's session.
         caller.check_step_up()
         now = self.clock()
@@ -132,6 +141,7 @@ class DoorManagement:
             name=name,
             kind=kind,
             gate_id=gate_id,
+            can_sell=can_sell,
             created_at=now,
             pairing_digest=secret_digest(pairing_code),
             pairing_expires_at=now + PAIRING_LIFETIME,

@@ -27,6 +27,7 @@ class Device(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     Args:
         organization_id: the organizer who added the device.
         added_by: the team member who added it for the organizer, or who kept it in a review.
+        can_sell: whether the device is a box office.
         pairing_expires_at: when the pairing code expires. It is None once the code is used.
         unsent_scans: the length of the device's upload queue at its last sync.
         clock_offset: server time minus device time at the last sync, in milliseconds.
@@ -41,6 +42,7 @@ class Device(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     gate_id: str
     created_at: datetime
     added_by: str | None = None
+    can_sell: bool = False
     pairing_digest: str | None = None
     pairing_expires_at: datetime | None = None
     token_digest: str | None = None

@@ -181,6 +181,7 @@ class DoorOwnDevice(View, frozen=True, kw_only=True):
     name: Annotated[str, about("Name that the organizer chose.")]
     kind: Annotated[DeviceKind, about("Only a lead gets names and can override.")]
     gate_id: Annotated[str, about("ID of the device's gate.")]
+    can_sell: Annotated[bool, about("Whether the device is a box office.")] = False
     expires_at: Annotated[int, about("When the device must wipe names and tickets.")]
 
 
@@ -225,6 +226,7 @@ class DoorConfig(View, frozen=True, kw_only=True):
     event: Annotated[DoorEventView, about("The device's event.")]
     rules: Annotated[DoorVerdictRules, about("The event's rules.")]
     ticket_types: Annotated[list[DoorTypeView], about("All ticket types of the event.")]
+    has_door_prices: Annotated[bool, about("Whether a ticket type has a door price.")] = False
     keys: Annotated[list[DoorKeyView], about("All verification keys.")]
     server_time: ServerTime
 
@@ -239,6 +241,7 @@ def config_view(session: DeviceSession, server_time: int) -> DoorConfig:
             name=device.name,
             kind=device.kind,
             gate_id=device.gate_id,
+            can_sell=device.can_sell,
             expires_at=session.expires_at,
         ),
         event=_event_view(session.event, device.event_id),
@@ -252,6 +255,7 @@ def config_view(session: DeviceSession, server_time: int) -> DoorConfig:
             revoked_types=dict(rules.revoked_types),
         ),
         ticket_types=[DoorTypeView(item.id, item.name) for item in session.ticket_types],
+        has_door_prices=any(item.door_terms for item in session.ticket_types),
         keys=[DoorKeyView(kid, x) for kid, x in session.public_keys.items()],
         server_time=server_time,
     )
@@ -293,9 +297,10 @@ def ticket_row(session: DeviceSession, order: Order, ticket: Ticket) -> DoorTick
     if not session.device.is_lead:
         return row
     group = hashlib.sha256(f"{order.id}{ticket.holder_id or ''}".encode()).hexdigest()[:12]
+    hides_name = session.hides_names and not order.is_issued_by_organizer
     return msgspec.structs.replace(
         row,
-        name=None if session.hides_names and not order.guest else ticket.attendee_name,
+        name=None if hides_name else ticket.attendee_name,
         group=group if _group_size(order, ticket) > 1 else None,
         is_guest=order.guest is not None and order.guest.kind == "guest-list",
     )

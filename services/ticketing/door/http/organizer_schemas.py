@@ -137,6 +137,9 @@ class DoorDeviceInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=Tr
     name: Annotated[str, about(f"One line of up to {MAX_NAME} characters.", "Phone 1")]
     kind: Annotated[DeviceKind, about("Only a lead gets names and can override.", "scanner")]
     gate_id: Annotated[GateId, about("ID of the device's gate.", "main")]
+    can_sell: Annotated[
+        bool, about("Whether the device is a box office. Not for a co-host.", example=False)
+    ] = False
 
 
 class DoorDeviceView(View, frozen=True, kw_only=True):
@@ -146,6 +149,7 @@ class DoorDeviceView(View, frozen=True, kw_only=True):
     name: Annotated[str, about("Name that the organizer chose.")]
     kind: Annotated[DeviceKind, about("Only a lead gets names and can override.")]
     gate_id: Annotated[str, about("ID of the device's gate.")]
+    can_sell: Annotated[bool, about("Whether the device is a box office.")] = False
     status: Annotated[DeviceStatus, about("An unused pairing code also becomes `expired`.")]
     is_silent: Annotated[bool, about("Whether an active device sent nothing for 60 seconds.")]
     created_at: Annotated[Timestamp, about("When the device was added.")]
@@ -164,6 +168,7 @@ def device_view(listed: ListedDevice) -> DoorDeviceView:
         name=device.name,
         kind=device.kind,
         gate_id=device.gate_id,
+        can_sell=device.can_sell,
         status=listed.status,
         is_silent=listed.is_silent,
         created_at=instant_text(device.created_at),

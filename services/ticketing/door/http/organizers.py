@@ -89,7 +89,12 @@ class DoorController(Controller):
         """Add a device, and return a pairing link that works once within 15 minutes."""
         name = texts.line("name", data.name, schemas.MAX_NAME)
         device, pairing_url = await door.management.add_device(
-            caller, event_id, name=name, kind=data.kind, gate_id=data.gate_id
+            caller,
+            event_id,
+            name=name,
+            kind=data.kind,
+            gate_id=data.gate_id,
+            can_sell=data.can_sell,
         )
         return schemas.DoorNewDeviceView(
             device=schemas.device_view(ListedDevice(device, "pairing")),

@@ -115,8 +115,8 @@ def _check_reissuable(order: Order, ticket: Ticket, event: Event) -> None:
     # Even without re-entry, the code of a used ticket works again after an undo or a rule change.
     if not is_valid(order, ticket, event):
         reason = "expected a valid ticket"
-    elif order.guest is not None:
-        reason = "was given away: revoke the tickets and send new ones"
+    elif order.is_issued_by_organizer:
+        reason = "was not bought online: revoke the tickets and send new ones"
     elif order.holder_of(ticket) == DELETED_USER_ID:
         reason = "the holder's account is deleted, so a new code cannot be delivered"
     elif ticket.generation >= MAX_GENERATION:

@@ -56,8 +56,8 @@ class ResendUseCases:
         own_part = holders.part_held_by(order, order.buyer_id)
         if not own_part.has_tickets("ACTIVE") or event.status == "CANCELLED":
             raise ConflictError("orderId: the buyer holds no unused valid tickets", field="orderId")
-        if order.guest is not None:
-            message = "orderId: was given away: revoke the tickets and send new ones"
+        if order.is_issued_by_organizer:
+            message = "orderId: was not bought online: revoke the tickets and send new ones"
             raise ConflictError(message, field="orderId")
         if order.user_id == DELETED_USER_ID:
             raise ConflictError("orderId: the buyer's account is deleted", field="orderId")

@@ -97,11 +97,11 @@ class SalesUseCases:
 
 def _may_find(attendee: Attendee, query: str) -> bool:
     order, ticket = attendee
-    return order.guest is not None or is_same_name(query, ticket.attendee_name)
+    return order.is_issued_by_organizer or is_same_name(query, ticket.attendee_name)
 
 
 def _without_name(attendee: Attendee) -> Attendee:
     order, ticket = attendee
-    if order.guest is not None:
+    if order.is_issued_by_organizer:
         return attendee
     return holders.without_names(order), replace(ticket, attendee_name="")
