@@ -28,6 +28,7 @@ from services.ticketing.core.domain.orders import (
 )
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.stock import Allotment, StockChange
+from services.ticketing.core.domain.table_bookings import holds_table
 from services.ticketing.core.domain.ticket_types import TicketType, with_event_capacity
 from services.ticketing.payments.domain import LostOrder, SessionDetails, SessionRequest
 from services.ticketing.tickets.domain import PrintableTicket
@@ -382,6 +383,10 @@ class Orders:
 
     async def link_mailbox(self, user_id: str, mailbox_id: str) -> None:
         raise NotImplementedError
+
+    async def list_holding_tables(self, zone_id: str) -> Sequence[Order]:
+        holding = filter(holds_table, self.rows.values())
+        return [row for row in holding if row.table and row.table.zone_id == zone_id]
 
     async def list_with_zero_price_tickets(self, user_id: str) -> Sequence[Order]:
         return [

@@ -10,7 +10,9 @@ from services.ticketing.core.application import holder_messages
 from services.ticketing.core.application.guest_buyer_messages import for_guest_buyer
 from services.ticketing.core.application.ports import Ledger, OfferTracker, Orders, PromoCodeCounter
 from services.ticketing.core.application.stock import Stock, WriteRejectedError
+from services.ticketing.core.domain import table_bookings
 from services.ticketing.core.domain.orders import Order, ledger_changes
+from services.ticketing.core.domain.stock import movements
 from services.ticketing.core.domain.ticket_types import TicketType
 
 
@@ -55,9 +57,13 @@ class OrderWriter:
                 an optimistic lock.
 
         Returns:
-            The order as it was stored. None if the stock is insufficient, a ticket type has
-            changed, or the order's promo code cannot be used. Nothing is stored then.
+            The order as it was stored. None if the stock is insufficient, no table is left, a
+            ticket type has changed, or the promo code cannot be used. Nothing is stored then.
         """
+        if _takes_table(before, after):
+            if (seated := await self._seated(after)) is None:
+                return None
+            after = seated
         if not await self.promo_code_counter.apply(before, after):
             return None
         plan = await self.stock.apply_order(before, after, expected_types)
@@ -78,3 +84,17 @@ class OrderWriter:
         if messages:
             await self.outbox.append(*messages, key=after.id, version=after.version)
         return after
+
+    async def _seated(self, order: Order) -> Order | None:
+        # Concurrent bookings conflict, because each also takes tickets from the zone's stock.
+        ticket_type = await self.stock.ticket_types.current(order.tickets[0].type_id)
+        if ticket_type is None or ticket_type.zone is None:
+            return None
+        others = table_bookings.bookings_of(await self.orders.list_holding_tables(ticket_type.id))
+        return table_bookings.seated(ticket_type.zone, others, order)
+
+
+def _takes_table(before: Order | None, after: Order) -> bool:
+    if after.table is None or (before is not None and table_bookings.holds_table(before)):
+        return False
+    return any(movement.takes_stock for movement in movements(before, after))

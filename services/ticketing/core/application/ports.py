@@ -309,6 +309,10 @@ class Orders(Protocol):
         """Count the tickets that a user receives towards the limits of a mailbox's guest buyers."""
         ...
 
+    async def list_holding_tables(self, zone_id: str) -> Sequence[Order]:
+        """Return the orders that hold a table in a zone, including the current transaction's."""
+        ...
+
     async def list_with_zero_price_tickets(self, user_id: str) -> Sequence[Order]:
         """Return the orders in which a user holds unused zero-price tickets."""
         ...

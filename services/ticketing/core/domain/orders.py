@@ -23,6 +23,7 @@ from services.ticketing.core.domain.commissions import Referral
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.totals import Booking, Tax, taxes_of
+from services.ticketing.core.domain.zones import TableBooking
 
 TicketStatus = Literal[
     "PENDING_PAYMENT",
@@ -512,6 +513,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         channel: set if the order is neither bought online nor given away. See `channels`.
         door_sale: the shift and the tender of an order that the box office sold.
         valid_until: the cut-off time of a guest list entry, after which its guests cannot enter.
+        table: set if the order books a table. See `table_bookings`.
         dispute_history: when disputes were opened and closed.
         code: the promo code that the order was placed with.
         guest_buyer: set while no account owns a bought order. `user_id` is then a pseudonym.
@@ -556,6 +558,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     channel: str | None = None
     door_sale: DoorSale | None = None
     valid_until: datetime | None = None
+    table: TableBooking | None = None
     dispute_history: tuple[DisputeChange, ...] = ()
     code: AppliedCode | None = None
     guest_buyer: GuestBuyer | None = None

@@ -112,6 +112,7 @@ class StockChange(msgspec.Struct, frozen=True):
             not newly issued, so a lower quantity or a withdrawn ticket type does not stop them.
         needs_open_sale: whether the change is rejected unless the ticket type is on sale.
         is_forced: whether the change records a sale that has happened, and is never rejected.
+        is_for_table: whether the tickets belong to a table booking. A zone has no other tickets.
         version: if set, the change is rejected unless the ticket type has this version.
     """
 
@@ -127,6 +128,7 @@ class StockChange(msgspec.Struct, frozen=True):
     taken_back: int = 0
     needs_open_sale: bool = False
     is_forced: bool = False
+    is_for_table: bool = False
     version: int | None = None
 
     @property
@@ -354,6 +356,7 @@ class _Planner:
             ticket.type_id,
             held=movement.held,
             sold=movement.sold,
+            is_for_table=self._order.table is not None,
             given_away=movement.sold if is_given_away else 0,
             is_forced=self._is_forced,
         )

@@ -12,6 +12,7 @@ from services.contracts.errors import ConflictError, InvalidError
 from services.ticketing.core.domain.fees import Fee
 from services.ticketing.core.domain.money import DEFAULT_CURRENCY, MAX_AMOUNT, format_maximum
 from services.ticketing.core.domain.stock import StockChange
+from services.ticketing.core.domain.zones import Zone
 
 # The ticket type names that existing clients suggest. Other names are allowed too.
 KNOWN_NAMES: Final = ("STANDARD", "VIP")
@@ -96,6 +97,7 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         event_waiting: the part of `event_free` that the other types' waiting lists can use.
         phases: the earlier prices, in the order in which they apply.
         is_hidden: whether only organizers, and buyers with a code that names it, see the type.
+        zone: set if the type is a table zone. It is then hidden, and has no price of its own.
         buyer_limit: the maximum number of tickets per buyer, across all orders.
         is_open: whether the event is published and the ticket type is not withdrawn.
         is_unlisted: whether the event is unlisted, and so left out of the search by price.
@@ -128,6 +130,7 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     is_unlisted: bool = False
     is_withdrawn: bool = False
     withdrawal_due_at: datetime | None = None
+    zone: Zone | None = None
     version: int = 1
     overbooked: int = 0
     event_start: datetime | None = None
@@ -151,7 +154,9 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     @property
     def is_paid(self) -> bool:
-        """Whether the ticket has a price in any phase."""
+        """Whether the ticket has a price in any phase, or the zone has a deposit."""
+        if self.zone is not None:
+            return self.zone.has_deposit
         return bool(self.price) or any(phase.price for phase in self.phases)
 
     @property
@@ -205,6 +210,8 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         if change.is_forced:
             return True
         issued = change.held + change.sold - change.taken_back
+        if self.zone is not None and change.taken > 0 and not change.is_for_table:
+            return False
         # The quantity can be lowered after tickets were allotted.
         exceeds_quantity = issued > 0 and self.held + self.sold + issued > self.capacity
         if exceeds_quantity or change.taken > max(self.free_for_allotment, 0):

@@ -41,6 +41,12 @@ from services.ticketing.core.http.money_schemas import (
     refund_views,
     tax_views,
 )
+from services.ticketing.core.http.table_schemas import (
+    TableBookingView,
+    TableSeatView,
+    table_booking_view,
+    table_seat_view,
+)
 
 EXAMPLE_TYPE = f"ett_{EXAMPLE_ID}"
 EXAMPLE_LINK = (
@@ -130,6 +136,7 @@ class TicketView(View, frozen=True, kw_only=True):
     is_free: Annotated[
         bool | None, about("Whether a received ticket was free, so that it can be returned.")
     ] = None
+    table: Annotated[TableSeatView | None, about("Set if the ticket is for a table.")] = None
     generation: Generation
     code: Annotated[
         str | None,
@@ -178,6 +185,9 @@ class OrderView(View, frozen=True, kw_only=True):
     tickets: Annotated[
         list[TicketView], about("The tickets, without codes. `getTicket` returns the code.")
     ]
+    table: Annotated[
+        TableBookingView | None, about("Set if the order books a table. `total` has the deposit.")
+    ] = None
     event_title: Annotated[str | None, about("Title of the event at the time of the order.")] = None
     buyer_name: Annotated[str | None, about("Display name of the buyer.")] = None
     buyer_username: Annotated[str | None, about("Username of the buyer.")] = None
@@ -276,6 +286,7 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
         payment_failed=order.has_failed_payment or None,
         is_disputed=bool(order.payment.disputed) or None,
         tickets=[ticket_view((order, item)) for item in order.tickets],
+        table=table_booking_view(order),
         event_title=order.checkout.title,
         buyer_name=(order.tickets[0].attendee_name if order.guest_buyer else buyer.name) or None,
         guest_email=order.guest_buyer.email
@@ -326,6 +337,7 @@ def ticket_view(
         is_used_without_code=(ticket.status == "USED" and door_state(ticket).without_code) or None,
         is_transferred=ticket.holder_id is not None or None,
         is_holder_deleted=ticket.holder_id == DELETED_USER_ID or None,
+        table=table_seat_view(order),
         generation=ticket.generation,
         code=entry_codes.qr_url if entry_codes else None,
         short_code=entry_codes.short_code if entry_codes else None,

@@ -26,7 +26,7 @@ from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.replica import USERS_COLLECTION
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.bookings import needs_booking
-from services.ticketing.core.domain.orders import SOLD, Checkout, Due, Order, Ticket
+from services.ticketing.core.domain.orders import HELD, SOLD, Checkout, Due, Order, Ticket
 from services.ticketing.core.domain.ticket_types import TicketType
 from services.ticketing.core.storage import guest_links
 from services.ticketing.core.storage.order_changes import OUTDATED_FIELDS, SETTLED, ChangedEvents
@@ -83,6 +83,7 @@ INDEXES: mongo.Indexes = {
         IndexModel("bookAt", partialFilterExpression={"bookAt": {"$exists": True}}),
         IndexModel("payment.refunds.state", partialFilterExpression=HAS_PENDING_REFUND),
         IndexModel(["guest.isErased", "eventId"], partialFilterExpression=GIVEN_AWAY),
+        IndexModel("table.zoneId", partialFilterExpression={"table.zoneId": {"$exists": True}}),
         IndexModel("heldUntil", expireAfterSeconds=0, partialFilterExpression=RELEASED_CART),
     ]
 }
@@ -140,6 +141,8 @@ class MongoOrders:
             # A shared transaction buffers its inserts, so cache the order for the buyer limit
             # check.
             group.setdefault(_buyer_key(order.user_id, order.event_id), []).append(order)
+            if order.table is not None:
+                group.setdefault(_zone_key(order.table.zone_id), []).append(order)
             if order.mailbox_id not in {None, order.user_id}:
                 group.setdefault(_buyer_key(str(order.mailbox_id), order.event_id), []).append(
                     order
@@ -373,6 +376,18 @@ class MongoOrders:
         link = {"$set": {"mailboxId": mailbox_id}}
         await self._users.update_one({"_id": user_id}, link, session=mongo.session())
 
+    async def list_holding_tables(self, zone_id: str) -> Sequence[Order]:
+        """Return the orders that hold a table in a zone, including the current transaction's."""
+        is_holding = [
+            {"tickets.status": {"$in": [*HELD, *SOLD]}},
+            {"tickets.usedAt": {"$type": "date"}},
+            {"tickets.door.presence": {"$type": "string"}},
+        ]
+        query = {"table.zoneId": zone_id, "$or": is_holding}
+        rows = self._rows.find(query, session=mongo.session())
+        stored = [from_document(row, Order) async for row in rows]
+        return [*stored, *(mongo.group_state() or {}).get(_zone_key(zone_id), [])]
+
     async def list_with_zero_price_tickets(self, user_id: str) -> Sequence[Order]:
         """Return the orders in which a user holds unused zero-price tickets."""
         query = held_by(user_id, {"price": 0, "status": "ACTIVE"})
@@ -536,6 +551,10 @@ def _invalidate(orders_by_buyer: dict[str, list[Order]], order: Order) -> None:
 
 def _buyer_key(user_id: str, event_id: str) -> str:
     return f"{COLLECTION}:{user_id}:{event_id}"
+
+
+def _zone_key(zone_id: str) -> str:
+    return f"{COLLECTION}:zone:{zone_id}"
 
 
 def _document(order: Order) -> Document:

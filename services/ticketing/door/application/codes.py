@@ -1,5 +1,6 @@
 """Finds the ticket that a device has scanned."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 import msgspec
@@ -64,8 +65,8 @@ class TicketCodeReader:
             return NotFound("unknown")
         return _by_id(scanned.order, ticket_id)
 
-    async def order(self, session: DeviceSession, code: str) -> Order:
-        """Return the order of a code, reduced to the tickets of the code's holder.
+    async def order(self, session: DeviceSession, code: str) -> tuple[Order, Sequence[Ticket]]:
+        """Return the order of a code, and its tickets that the code's holder has.
 
         Raises:
             UnauthenticatedError: the device is revoked or expired.
@@ -77,7 +78,7 @@ class TicketCodeReader:
         scanned = await self._verify(session, code)
         if isinstance(scanned, NotFound) or scanned.generation < scanned.ticket.generation:
             raise NotFoundError("code: expected a current code of this event", field="code")
-        return _group(scanned)
+        return scanned.order, _group(scanned).tickets
 
     async def _verify(self, session: DeviceSession, text: str) -> Found | NotFound:
         event_id = session.device.event_id

@@ -11,6 +11,7 @@ from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, Ticket, door_state
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, EXAMPLE_TICKET
 from services.ticketing.core.http.schemas import EXAMPLE_LINK
+from services.ticketing.core.http.table_schemas import DoorTableView, door_table_view
 from services.ticketing.door.application.scanning import (
     ScanResult,
     UploadResult,
@@ -271,6 +272,7 @@ class DoorTicketRow(View, frozen=True, kw_only=True):
     revoked: Annotated[Revocation | None, about("Why the ticket is not valid.")] = None
     presence: Annotated[Presence | None, about("Absent before the first entry.")] = None
     valid_until: Annotated[int | None, about("The guest list's cut-off.")] = None
+    table: Annotated[DoorTableView | None, about("The booking of a guest at a table.")] = None
     scanned_at: Annotated[int | None, about("Time of the scan that caused `presence`.")] = None
     gate_id: Annotated[str | None, about("Gate of the scan that caused `presence`.")] = None
     name: Annotated[str | None, about("For a lead, the attendee's name.")] = None
@@ -291,6 +293,7 @@ def ticket_row(session: DeviceSession, order: Order, ticket: Ticket) -> DoorTick
         revoked=state.revoked,
         presence=state.presence,
         valid_until=state.valid_until,
+        table=door_table_view(order),
         scanned_at=to_millis(door.scanned_at) if door.scanned_at else None,
         gate_id=door.gate_id,
     )

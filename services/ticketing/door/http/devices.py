@@ -118,8 +118,8 @@ class DoorDeviceController(Controller):
         self, data: JSONBody[schemas.DoorLookupInput], session: Session, door: Door
     ) -> schemas.DoorOrderView:
         """Return a code's whole order, to check its tickets in together. Needs a device token."""
-        order = await door.codes.order(session, data.code)
-        return schemas.DoorOrderView(schemas.ticket_rows(session, order))
+        order, tickets = await door.codes.order(session, data.code)
+        return schemas.DoorOrderView([schemas.ticket_row(session, order, item) for item in tickets])
 
 
 def _now() -> int:

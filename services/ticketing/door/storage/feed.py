@@ -42,6 +42,7 @@ _IS_NOTABLE: Document = {
     "$or": [
         "$feed.isNotable",
         "$validUntil",
+        "$table",
         {"$ne": [{"$setUnion": "$tickets.status"}, ["ACTIVE"]]},
         {"$anyElementTrue": ["$tickets.generation"]},
     ]

@@ -1,0 +1,95 @@
+"""Derives from an order whether it holds a table, and what its party still owes (ADR 134)."""
+
+from collections.abc import Iterable, Sequence
+from datetime import UTC, datetime, timedelta
+
+from msgspec.structs import replace
+
+from services.contracts import nights
+from services.contracts.errors import ConflictError
+from services.ticketing.core.domain.events import Event, start_time
+from services.ticketing.core.domain.orders import HELD, SOLD, Order, has_entered
+from services.ticketing.core.domain.zones import TableBooking, Zone, count_unseated
+
+
+def has_arrived(order: Order) -> bool:
+    """Return whether a guest has entered, the balance is paid, or staff have seen the party."""
+    booking = order.table
+    if booking is None:
+        return False
+    is_seen = booking.state == "arrived" or booking.balance_entry_id is not None
+    return is_seen or any(ticket.used_at or has_entered(ticket) for ticket in order.tickets)
+
+
+def holds_table(order: Order) -> bool:
+    """Return whether an order has a table: it has held or sold tickets, or a guest has entered."""
+    return order.table is not None and any(
+        ticket.status in HELD or ticket.counts_as_sold or has_entered(ticket)
+        for ticket in order.tickets
+    )
+
+
+def bookings_of(orders: Iterable[Order]) -> list[TableBooking]:
+    """Return the bookings of the orders that hold a table."""
+    return [order.table for order in orders if order.table and holds_table(order)]
+
+
+def deposit(order: Order) -> int:
+    """Return the part of a table's price that was charged online and counts towards it.
+
+    The share of a refunded ticket does not count, because the table's price stays the same.
+    """
+    released_ids = order.table.released_ticket_ids if order.table else ()
+    return sum(
+        ticket.face_value
+        for ticket in order.tickets
+        if ticket.status in HELD | SOLD or (ticket.id in released_ids and ticket.retained)
+    )
+
+
+def balance_due(order: Order) -> int:
+    """Return what the box office still has to take for a table, in minor units."""
+    booking = order.table
+    if booking is None or booking.balance_entry_id is not None or not holds_table(order):
+        return 0
+    return booking.price - deposit(order)
+
+
+def with_balance_paid(order: Order, entry_id: str, amount: int) -> Order:
+    """Return a copy of an order whose table's balance was paid in a shift entry."""
+    booking = order.table and replace(order.table, balance_paid=amount, balance_entry_id=entry_id)
+    return replace(order, table=booking)
+
+
+def without_balance_payment(order: Order) -> Order:
+    """Return a copy of an order whose table's balance is due again, after a void."""
+    booking = order.table and replace(order.table, balance_paid=0, balance_entry_id=None)
+    return replace(order, table=booking)
+
+
+def cut_off(event: Event, hold_minutes: int | None) -> datetime | None:
+    """Return the instant at a number of minutes after an event's start, on the venue's clock."""
+    start = start_time(event)
+    if start is None or hold_minutes is None:
+        return None
+    local_time = nights.local(start, event.time_zone) + timedelta(minutes=hold_minutes)
+    return nights.instant(local_time, event.time_zone).replace(tzinfo=UTC)
+
+
+def has_room(zone: Zone, others: Sequence[TableBooking], booking: TableBooking) -> bool:
+    """Return whether one more booking has a table, without taking that of another party."""
+    return count_unseated(zone, [*others, booking]) == count_unseated(zone, others)
+
+
+def seated(zone: Zone, others: Sequence[TableBooking], order: Order) -> Order | None:
+    """Return an order that takes a table, or None if its zone has none left for the party.
+
+    An order that takes a table again has lost the one that it was assigned before.
+    """
+    booking = order.table and replace(order.table, table_name=None)
+    return replace(order, table=booking) if booking and has_room(zone, others, booking) else None
+
+
+def no_table_error() -> ConflictError:
+    """Return the error for a party for which a zone has no table left."""
+    return ConflictError("no table is left in this zone for a party of this size", code="sold-out")
