@@ -413,10 +413,30 @@ class GuestListEntry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", 
         kind: a guest list entry, which is checked in by name, or tickets that were sent by email.
         email: the recipient of complimentary tickets. It is empty after the erasure.
         added_by: the user who added, last changed or kept the entry. Release 0.2.0 set none.
+        note: a remark for the door lead. It is erased with the guest's name.
+        host: the name of the host whose allowance the entry uses.
+        organization_id: set with `host`, so that the organization's erasure finds the name.
     """
 
     kind: GuestKind
     email: str = ""
+    added_by: str | None = None
+    note: str = ""
+    host: str = ""
+    organization_id: str | None = None
+
+
+class OutsideTicket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """Marks an order for one ticket that another platform sold (ADR 140).
+
+    Args:
+        source: the name of that platform, as the organizer entered it.
+        code: the text of the ticket's barcode or QR code. It is empty after the erasure.
+        added_by: the user who imported, last changed or kept the ticket.
+    """
+
+    source: str
+    code: str = ""
     added_by: str | None = None
 
 
@@ -512,6 +532,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         guest: set if the organizer gave the tickets away. No account owns such an order.
         channel: set if the order is neither bought online nor given away. See `channels`.
         door_sale: the shift and the tender of an order that the box office sold.
+        outside: the source and the code of an imported ticket.
         valid_until: the cut-off time of a guest list entry, after which its guests cannot enter.
         table: set if the order books a table. See `table_bookings`.
         dispute_history: when disputes were opened and closed.
@@ -557,6 +578,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     guest: GuestListEntry | None = None
     channel: str | None = None
     door_sale: DoorSale | None = None
+    outside: OutsideTicket | None = None
     valid_until: datetime | None = None
     table: TableBooking | None = None
     dispute_history: tuple[DisputeChange, ...] = ()
