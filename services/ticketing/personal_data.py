@@ -13,6 +13,7 @@ from services.kit.http.paging import Window
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import instant_text
 from services.kit.storage.ports import Replica, Restrictions
+from services.ticketing.core.application.add_on_export import exported_add_ons
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
 from services.ticketing.core.domain import holders
@@ -91,6 +92,7 @@ class UserData:
                         "price": major(ticket.price, order.currency),
                         "bookingFee": major(ticket.booking_fee, order.currency),
                         "vatRate": ticket.vat_rate / 100,
+                        "addOns": exported_add_ons(ticket),
                         "status": ticket.status,
                         "isTransferred": ticket.holder_id is not None,
                         "usedAt": ticket.used_at and instant_text(ticket.used_at),

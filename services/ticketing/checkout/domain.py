@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
 from services.ticketing.core.domain import money, order_numbers
+from services.ticketing.core.domain.add_on_sales import AddOnChoice
 from services.ticketing.core.domain.commissions import Referral
 from services.ticketing.core.domain.emails import email_address, valid_language
 from services.ticketing.core.domain.events import Event, start_time
@@ -43,11 +44,12 @@ RETURN_TOKEN_PLACEHOLDER = "{RETURN_TOKEN}"  # noqa: S105 - not a secret
 PHASE_END_HOLDS = 4
 
 
-class Item(msgspec.Struct, frozen=True):
+class Item(msgspec.Struct, frozen=True, omit_defaults=True):
     """One requested ticket and the attendee name to print on it."""
 
     type_id: str
     attendee_name: str
+    add_ons: tuple[AddOnChoice, ...] = ()
 
 
 class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -115,7 +117,10 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         if self.is_cart:
             return purchase
         items = [
-            Item(item.type_id, texts.line("attendeeName", item.attendee_name, MAX_ATTENDEE_NAME))
+            replace(
+                item,
+                attendee_name=texts.line("attendeeName", item.attendee_name, MAX_ATTENDEE_NAME),
+            )
             for item in self.items
         ]
         return replace(

@@ -53,6 +53,7 @@ def build(  # noqa: PLR0913 - one named argument per dependency
         ticket_types=core.ticket_types,
         allotments=core.allotments,
         stock=core.stock,
+        add_ons=core.add_ons,
         orders=core.orders,
         order_writer=order_writer,
         code_lookup=code_lookup,

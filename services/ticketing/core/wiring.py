@@ -23,6 +23,7 @@ from services.kit.storage.mongo import Indexes, Mongo
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.kit.storage.shared_key import SharedKey
+from services.ticketing.core.application.add_on_stock import AddOnStock
 from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.order_writer import OrderWriter
@@ -45,6 +46,7 @@ from services.ticketing.core.domain.fees import MAX_FEE_PERCENT, PaymentSettings
 from services.ticketing.core.gateways.pdf_printer import PdfPrinter
 from services.ticketing.core.http import Dependencies
 from services.ticketing.core.storage import (
+    add_ons,
     allotments,
     counters,
     events,
@@ -53,6 +55,7 @@ from services.ticketing.core.storage import (
     orders,
     ticket_types,
 )
+from services.ticketing.core.storage.add_ons import MongoAddOns
 from services.ticketing.core.storage.allotments import MongoAllotments
 from services.ticketing.core.storage.events import MongoEvents
 from services.ticketing.core.storage.guest_links import MongoGuestLinks
@@ -180,6 +183,7 @@ class Core:
     ticket_types: TicketTypes
     allotments: Allotments
     stock: Stock
+    add_ons: MongoAddOns
     orders: Orders
     changed_events: ChangedEvents
     guest_links: MongoGuestLinks
@@ -227,6 +231,7 @@ def build_core(
             events.INDEXES,
             ticket_types.INDEXES,
             allotments.INDEXES,
+            add_ons.INDEXES,
             orders.INDEXES,
             guest_links.INDEXES,
             ledger.INDEXES,
@@ -254,6 +259,7 @@ def build_core(
         ticket_types=type_repository,
         allotments=allotment_repository,
         stock=Stock(ticket_types=type_repository, allotments=allotment_repository),
+        add_ons=MongoAddOns(database),
         orders=order_repository,
         changed_events=order_repository.changed_events,
         guest_links=MongoGuestLinks(database),
@@ -276,6 +282,7 @@ def build_order_writer(
     return OrderWriter(
         orders=core.orders,
         stock=core.stock,
+        add_on_stock=AddOnStock(add_ons=core.add_ons, clock=core.clock),
         offer_tracker=offer_tracker,
         promo_code_counter=promo_code_counter,
         ledger=core.ledger,

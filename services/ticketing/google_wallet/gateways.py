@@ -27,7 +27,7 @@ from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.domain.ticket_codes import EntryCodes
 from services.ticketing.google_wallet.domain import ContentRejectedError, SavedPass
 from services.ticketing.tickets.domain import EntryRules
-from services.ticketing.tickets.gateways.text import LABELS, entry_rule, type_name
+from services.ticketing.tickets.gateways.text import LABELS, entry_rule, type_and_add_ons
 
 API_URL: Final = "https://walletobjects.googleapis.com/walletobjects/v1"
 TOKEN_URL: Final = "https://oauth2.googleapis.com/token"  # noqa: S105 - a URL
@@ -129,7 +129,7 @@ class GoogleWallet:
     def active_object(self, saved: SavedPass, order: Order, codes: EntryCodes) -> Resource:
         """Return a pass that shows a ticket's code."""
         language = language_or_default(saved.language)
-        name = type_name(order.ticket(saved.ticket_id), language)
+        name = type_and_add_ons(order.ticket(saved.ticket_id), language)
         notices = [{"body": LABELS[language]["simulated"]}] if order.is_test else []
         return self._object(saved, "ACTIVE", notices) | {
             "barcode": {

@@ -210,20 +210,22 @@ def _revenue() -> Document:
 def _commission() -> Document:
     """Return an expression for an order's commission, in fractions of minor units.
 
-    A ticket earns on its price without the booking fee, and never more than that. Its commission
-    shrinks by the share of the price that the buyer got back. A free ticket earns an amount only
-    once it is checked in, because ordering one costs a dishonest promoter nothing.
+    A ticket earns on its price without booking fee and add-ons, and never more than that. Its
+    commission shrinks by the share of the price that the buyer got back. A free ticket earns an
+    amount only once it is checked in, because ordering one costs a dishonest promoter nothing.
     """
     is_same_currency = {"$eq": [f"${COMMISSION}.currency", "$currency"]}
     amount = {"$cond": [is_same_currency, f"${COMMISSION}.amount", 0]}
     rate = {"$divide": [{"$ifNull": [f"${COMMISSION}.rate", 0]}, 10_000]}
     booking_fee = {"$cond": ["$$this.passesFee", {"$ifNull": ["$$this.fee", 0]}, 0]}
-    price = {"$subtract": ["$$this.price", booking_fee]}
+    add_on_price = {"$multiply": ["$$addOn.unitPrice", "$$addOn.quantity"]}
+    add_ons = {"$sum": {"$map": {"input": "$$this.addOns", "as": "addOn", "in": add_on_price}}}
+    price = {"$subtract": ["$$this.price", {"$add": [booking_fee, add_ons]}]}
     in_full = {"$min": [price, {"$add": [amount, {"$multiply": [rate, price]}]}]}
     paid = _sum_of_tickets({"$multiply": [in_full, _share(_UNREFUNDED_PRICE, "$$this.price")]})
     # Refunds of an amount and lost disputes belong to the order, and not to one of its tickets.
     order_share = _share(_revenue(), _sum_of_tickets(_UNREFUNDED_PRICE))
-    free_entries = _count({"$and": [{"$eq": ["$$this.price", 0]}, _IS_SOLD, "$$this.usedAt"]})
+    free_entries = _count({"$and": [{"$eq": [price, 0]}, _IS_SOLD, "$$this.usedAt"]})
     return {"$add": [{"$multiply": [paid, order_share]}, {"$multiply": [amount, free_entries]}]}
 
 

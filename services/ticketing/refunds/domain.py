@@ -66,7 +66,11 @@ def quote(
         # A refund policy is not enough, because the holder's downloaded ticket stays valid.
         holder_ids.add(DELETED_USER_ID)
     unused_ids = [
-        ticket.id for ticket in chosen if ticket.holder_id in holder_ids and _is_unused(ticket)
+        ticket.id
+        for ticket in chosen
+        if ticket.holder_id in holder_ids
+        and _is_unused(ticket)
+        and (withdrawal_deadline is not None or not ticket.has_used_add_on)
     ]
     if not unused_ids or (ticket_ids is not None and len(unused_ids) != len(chosen)):
         raise _not_refundable("only valid, unused tickets that you still hold can be returned")

@@ -8,13 +8,14 @@ import msgspec
 from msgspec.structs import replace
 
 from services.ticketing.accounting.domain.sellers import SellerDetails
+from services.ticketing.core.domain.add_on_sales import count_add_ons
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.domain.totals import ReceiptKind, ReceiptLink, Tax
 
 
 class Line(msgspec.Struct, frozen=True, rename="camel"):
-    """Tickets of one type. `price` is for one ticket, in minor units, without the booking fee."""
+    """Equal tickets or add-ons. `price` is for one, in minor units, without the booking fee."""
 
     name: str
     price: int
@@ -93,9 +94,10 @@ def for_order(
 ) -> Receipt:
     """Return the receipt for everything that was bought in an order."""
     quantities = Counter(
-        (ticket.type_name, ticket.price - ticket.booking_fee, ticket.vat_rate)
+        (ticket.type_name, ticket.admission_price - ticket.booking_fee, ticket.vat_rate)
         for ticket in order.tickets
     )
+    quantities.update(count_add_ons(order.tickets))
     return Receipt(
         id=_new_id(),
         kind="receipt",

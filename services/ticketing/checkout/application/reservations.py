@@ -31,6 +31,7 @@ from services.ticketing.core.application.ports import (
 )
 from services.ticketing.core.application.stock import Stock
 from services.ticketing.core.domain import buyer_limits
+from services.ticketing.core.domain.add_on_sales import with_add_ons
 from services.ticketing.core.domain.buyer_limits import (
     confirmation_required_error,
     too_many_unpaid_error,
@@ -48,6 +49,7 @@ from services.ticketing.core.domain.orders import (
 from services.ticketing.core.domain.refs import parse_ref
 from services.ticketing.core.domain.stock import StockChange, offer_owner
 from services.ticketing.core.domain.ticket_types import TicketType
+from services.ticketing.core.storage.add_ons import MongoAddOns
 from services.ticketing.promo_codes.application.lookup import Client, PromoCodeLookup
 from services.ticketing.promo_codes.application.uses import PromoCodeUses
 from services.ticketing.promo_codes.domain import PromoCode, is_unlocked, resale_error
@@ -84,6 +86,7 @@ class Reservations:
     ticket_types: TicketTypes
     allotments: Allotments
     stock: Stock
+    add_ons: MongoAddOns
     orders: Orders
     order_writer: OrderWriter
     code_lookup: PromoCodeLookup
@@ -242,6 +245,7 @@ class Reservations:
         buyer = await self._get_buyer(purchase.user_id)
         purchase = await self._attribute(purchase, cart.event_id, event)
         order = purchase.from_cart(cart, event=event, language=buyer.language, now=self.clock())
+        order = await self._with_add_ons(order, purchase, ticket_types)
         purchase.check_total(order)
         if purchase.guest_buyer and purchase.guest_buyer.is_unconfirmed:
             if not (self.collects_payment and all(ticket.price for ticket in order.tickets)):
@@ -272,7 +276,15 @@ class Reservations:
         if error := await self._find_limit_error(order, ticket_types, event):
             return error
         messages = outgoing_messages.order_changed(None, order, creator_id=event.creator_id)
-        return await self.order_writer.try_write(cart, order, *messages)
+        stored = await self.order_writer.try_write(cart, order, *messages)
+        return stored or await self.order_writer.add_on_stock.find_shortage(order)
+
+    async def _with_add_ons(
+        self, order: Order, purchase: Purchase, ticket_types: Mapping[str, TicketType]
+    ) -> Order:
+        choices = [item.add_ons for item in purchase.items]
+        offered = await self.add_ons.list_by_event(order.event_id) if any(choices) else ()
+        return with_add_ons(order, choices, offered, next(iter(ticket_types.values())).fee)
 
     async def _get_buyer(self, user_id: str) -> User:
         buyer = await self.users.get(user_id)
@@ -322,6 +334,7 @@ class Reservations:
             min_charge=self.min_charge(next(iter(ticket_types.values())).currency),
             face_values=face_values,
         )
+        order = await self._with_add_ons(order, purchase, ticket_types)
         purchase.check_total(order)
         is_pending = order.is_cart or (self.collects_payment and order.total)
         return order if is_pending else apply_step(order, Step.CONFIRM)
@@ -444,7 +457,11 @@ class Reservations:
         stored = await self.order_writer.try_write(
             None, order, *messages, expected_types=ticket_types.values()
         )
-        return stored or await self._find_code_error(order)
+        return (
+            stored
+            or await self._find_code_error(order)
+            or await self.order_writer.add_on_stock.find_shortage(order)
+        )
 
     async def _find_limit_error(
         self, order: Order, ticket_types: Mapping[str, TicketType], event: Event

@@ -112,7 +112,7 @@ class CheckoutController(Controller):
             503,
             codes={
                 403: ["email-not-verified", "confirmation-required"],
-                409: [*CHECKOUT_ERRORS[409], "guest-checkout-unavailable"],
+                409: [*CHECKOUT_ERRORS[409], "add-on-unavailable", "guest-checkout-unavailable"],
                 429: CHECKOUT_ERRORS[429],
             },
         ),

@@ -20,6 +20,7 @@ from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import utc_now
 from services.ticketing.catalog.http.schemas import TicketTypeView, ticket_type_view
 from services.ticketing.checkout.application.quotes import PromoCodeBenefit, Quote, QuoteUseCases
+from services.ticketing.core.domain.add_on_sales import count_add_ons
 from services.ticketing.core.domain.orders import MAX_TICKETS, Order
 from services.ticketing.core.domain.ticket_types import TicketType
 from services.ticketing.core.http.money_schemas import (
@@ -49,6 +50,14 @@ class QuoteLineView(View, frozen=True, kw_only=True):
     price: Annotated[MoneyView, about("Price of one ticket, before the discount and booking fee.")]
 
 
+class QuoteAddOnView(View, frozen=True, kw_only=True):
+    """The units of one add-on in a reserved order."""
+
+    name: Annotated[str, about("Name of the add-on.")]
+    quantity: Annotated[int, about("Number of units.")]
+    price: Annotated[MoneyView, about("Price of one unit.")]
+
+
 class QuoteView(View, frozen=True, kw_only=True):
     """What a new order would cost now, or what a reserved order costs."""
 
@@ -57,6 +66,9 @@ class QuoteView(View, frozen=True, kw_only=True):
     lines: Annotated[
         list[QuoteLineView], about("Their sum, minus `discount`, plus `bookingFee` is `total`.")
     ]
+    add_ons: Annotated[
+        list[QuoteAddOnView] | None, about("A reserved order's add-ons, which add to `lines`.")
+    ] = None
     discount: Annotated[MoneyView, about("Discount already deducted from `total`.")]
     promo_code: Annotated[
         str | None, about("The code in upper case. Absent if it has no effect on this selection.")
@@ -121,6 +133,7 @@ def quote_view(priced: Quote | Order) -> QuoteView:
     """Convert a quote, or the prices of an order, to the response schema."""
     return QuoteView(
         lines=_lines(priced),
+        add_ons=_add_on_lines(priced) or None,
         discount=money(priced.discount, priced.currency),
         promo_code=priced.code.text if priced.code else None,
         total=money(priced.total, priced.currency),
@@ -204,6 +217,13 @@ def _lines(quote: Quote | Order) -> list[QuoteLineView]:
     return [
         QuoteLineView(ticket_type_id=type_id, quantity=quantity, price=money(price, quote.currency))
         for (type_id, price), quantity in quantities.items()
+    ]
+
+
+def _add_on_lines(quote: Quote | Order) -> list[QuoteAddOnView]:
+    return [
+        QuoteAddOnView(name=name, quantity=quantity, price=money(price, quote.currency))
+        for (name, price, _), quantity in count_add_ons(quote.tickets).items()
     ]
 
 

@@ -10,10 +10,12 @@ from services.kit.http.schemas import Input, View, about
 from services.kit.identity.verifier import Identity
 from services.ticketing.checkout.domain import Item, Purchase
 from services.ticketing.checkout.http.quotes import QuoteView, quote_view
+from services.ticketing.core.domain.add_on_sales import AddOnChoice
+from services.ticketing.core.domain.add_ons import MAX_ADD_ONS, MAX_PER_TICKET
 from services.ticketing.core.domain.orders import MAX_TICKETS, Order
 from services.ticketing.core.domain.refund_policies import MAX_TIERS
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, RefundTierInput
-from services.ticketing.core.http.schemas import EXAMPLE_TYPE
+from services.ticketing.core.http.schemas import EXAMPLE_ADD_ON, EXAMPLE_TYPE
 from services.ticketing.payments.application.sessions import QueuePlace
 from services.ticketing.promo_codes.domain import MAX_INPUT
 
@@ -28,11 +30,29 @@ PromoCodeInput = Annotated[
 ]
 
 
+class AddOnChoiceInput(Input, frozen=True, forbid_unknown_fields=True):
+    """An add-on to buy with a ticket."""
+
+    add_on_id: Annotated[str, Meta(max_length=64), about("ID of the add-on.", EXAMPLE_ADD_ON)]
+    quantity: Annotated[
+        int, Meta(ge=1, le=MAX_PER_TICKET), about("Units, up to the add-on's `maxPerTicket`.", 1)
+    ]
+
+
 class ItemInput(Input, frozen=True, forbid_unknown_fields=True):
     """One ticket to buy."""
 
     ticket_type_id: Annotated[str, about("ID of the ticket type to buy.", EXAMPLE_TYPE)]
     attendee_name: Annotated[str, about("Attendee name to print on the ticket.", "Ada Lovelace")]
+    add_ons: Annotated[
+        Annotated[list[AddOnChoiceInput], Meta(max_length=MAX_ADD_ONS)] | None,
+        about("Add-ons for this ticket. Their prices are added to a quote's or cart's total.", []),
+    ] = None
+
+    def item(self) -> Item:
+        """Convert the request's value to an `Item`."""
+        choices = tuple(AddOnChoice(item.add_on_id, item.quantity) for item in self.add_ons or ())
+        return Item(self.ticket_type_id, self.attendee_name, add_ons=choices)
 
 
 class CartInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -148,7 +168,7 @@ class PurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True
         tiers = self.expected_refund_policy
         return Purchase(
             user_id=user_id,
-            items=[Item(item.ticket_type_id, item.attendee_name) for item in self.items],
+            items=[item.item() for item in self.items],
             success_url=self.success_url,
             cancel_url=self.cancel_url,
             expected_total=self.expected_total,

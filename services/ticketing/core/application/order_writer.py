@@ -7,6 +7,7 @@ from services.contracts.messages import Message
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox
 from services.ticketing.core.application import holder_messages
+from services.ticketing.core.application.add_on_stock import AddOnStock
 from services.ticketing.core.application.guest_buyer_messages import for_guest_buyer
 from services.ticketing.core.application.ports import Ledger, OfferTracker, Orders, PromoCodeCounter
 from services.ticketing.core.application.stock import Stock, WriteRejectedError
@@ -22,6 +23,7 @@ class OrderWriter:
 
     orders: Orders
     stock: Stock
+    add_on_stock: AddOnStock
     offer_tracker: OfferTracker
     promo_code_counter: PromoCodeCounter
     ledger: Ledger
@@ -66,8 +68,12 @@ class OrderWriter:
             after = seated
         if not await self.promo_code_counter.apply(before, after):
             return None
+        if not await self.add_on_stock.try_apply(before, after):
+            await self.promo_code_counter.revert(before, after)
+            return None
         plan = await self.stock.apply_order(before, after, expected_types)
         if plan is None:
+            await self.add_on_stock.revert(before, after)
             await self.promo_code_counter.revert(before, after)
             return None
         after = plan.order

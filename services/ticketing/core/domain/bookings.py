@@ -1,8 +1,20 @@
 """Derives what an order contributes to its event's settlement."""
 
+from collections.abc import Iterator
+
 from services.ticketing.core.domain import money
-from services.ticketing.core.domain.orders import Order, balances
+from services.ticketing.core.domain.orders import Order, PricePart, Ticket, balances
 from services.ticketing.core.domain.totals import Totals, taxes_of
+
+
+def sales_of(order: Order, revenue: int) -> Iterator[tuple[Ticket, PricePart, int]]:
+    """Split an order's revenue over its tickets, and then over each admission and add-on."""
+    shares = money.allocate(revenue, [ticket.unrefunded_price for ticket in order.tickets])
+    for ticket, share in zip(order.tickets, shares, strict=True):
+        parts = ticket.parts
+        amounts = money.allocate(share, [part.price for part in parts])
+        for part, amount in zip(parts, amounts, strict=True):
+            yield ticket, part, amount
 
 
 def totals_of(order: Order) -> Totals:
@@ -13,10 +25,9 @@ def totals_of(order: Order) -> Totals:
     """
     payment = order.payment
     revenue = -balances(order)["tickets"]
-    shares = money.allocate(revenue, [ticket.unrefunded_price for ticket in order.tickets])
-    sales = [(ticket, share) for ticket, share in zip(order.tickets, shares, strict=True) if share]
+    sales = [(part, share) for _, part, share in sales_of(order, revenue) if share]
     unit = money.step(order.currency)
-    fee = sum(money.fraction(ticket.fee, share, ticket.price, unit=unit) for ticket, share in sales)
+    fee = sum(money.fraction(part.fee, share, part.price, unit=unit) for part, share in sales)
     fee = min(fee, revenue)
     charged_back = sum(dispute.amount for dispute in payment.disputes if dispute.state == "lost")
     return Totals(
@@ -26,7 +37,7 @@ def totals_of(order: Order) -> Totals:
         fee=fee,
         held=min(payment.disputed, revenue - fee),
         overdrawn=charged_back - payment.lost,
-        taxes=taxes_of((ticket.vat_rate, share) for ticket, share in sales),
+        taxes=taxes_of((part.vat_rate, share) for part, share in sales),
     )
 
 

@@ -42,9 +42,17 @@ def door_group(order: Order, scanned: Ticket) -> Order:
 
 
 def as_seen_by_payer(order: Order) -> Order:
-    """Return a copy without the names, generations and check-in times of transferred tickets."""
+    """Return a copy without the names, generations and scans of transferred tickets."""
     tickets = tuple(
-        replace(ticket, attendee_name="", generation=0, reissued_at=(), used_at=None, door=None)
+        replace(
+            ticket,
+            attendee_name="",
+            generation=0,
+            reissued_at=(),
+            used_at=None,
+            door=None,
+            add_ons=tuple(replace(add_on, redemptions=()) for add_on in ticket.add_ons),
+        )
         if ticket.holder_id
         else ticket
         for ticket in order.tickets

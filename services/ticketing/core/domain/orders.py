@@ -19,6 +19,7 @@ from services.contracts.errors import ConflictError, InvalidError
 from services.contracts.guest_buyers import recipient_id
 from services.contracts.messages import DELETED_USER_ID
 from services.ticketing.core.domain import money
+from services.ticketing.core.domain.add_ons import TicketAddOn
 from services.ticketing.core.domain.commissions import Referral
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.refund_policies import RefundPolicy
@@ -82,12 +83,21 @@ class DoorState(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_
     without_code: bool = False
 
 
+class PricePart(NamedTuple):
+    """The admission or one add-on in a ticket's price. `add_on` is None for the admission."""
+
+    price: int
+    fee: int
+    vat_rate: int
+    add_on: TicketAddOn | None = None
+
+
 class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """A ticket for one attendee.
 
     Args:
-        price: what the buyer pays, in minor units, including VAT and any booking fee.
-        fee: the ticket's share of the order's platform fee.
+        price: what the buyer pays, in minor units, including VAT, add-ons and any booking fee.
+        fee: the ticket's share of the order's platform fee. Each add-on has its own.
         passes_fee: whether `fee` was added to the price. Otherwise the organizer absorbs it.
         vat_rate: the VAT rate at the time of purchase, in basis points.
         retained: the part of the price that was not refunded when the buyer returned the ticket.
@@ -105,6 +115,7 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         holder_id: the user who received the ticket by transfer. None means the order's payer.
         transfer_count: how often the ticket has changed its holder.
         is_charged_back: whether a lost dispute revoked the ticket. A late win can restore it.
+        add_ons: the extras that were bought with the ticket (ADR 136).
     """
 
     id: str
@@ -132,6 +143,7 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     holder_id: str | None = None
     transfer_count: int = 0
     is_charged_back: bool = False
+    add_ons: tuple[TicketAddOn, ...] = ()
 
     @property
     def next_generation(self) -> int:
@@ -144,9 +156,33 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         return self.fee if self.passes_fee else 0
 
     @property
+    def admission_price(self) -> int:
+        """The price without the add-ons."""
+        return self.price - sum(add_on.price for add_on in self.add_ons)
+
+    @property
+    def parts(self) -> list[PricePart]:
+        """The admission and then each add-on. Their prices sum to `price`."""
+        return [
+            PricePart(self.admission_price, self.fee, self.vat_rate),
+            *(PricePart(item.price, item.fee, item.vat_rate, item) for item in self.add_ons),
+        ]
+
+    @property
+    def holds_add_ons(self) -> bool:
+        """Whether the unredeemed add-ons count as taken. Otherwise they are back in stock."""
+        return self.status in HELD | SOLD or self.is_listed
+
+    @property
+    def has_used_add_on(self) -> bool:
+        """Whether an add-on was redeemed with the ticket's code, which only the holder can show."""
+        redemptions = (item for add_on in self.add_ons for item in add_on.counted_redemptions)
+        return any(not item.without_code for item in redemptions)
+
+    @property
     def face_value(self) -> int:
-        """The organizer's price that the ticket was sold at, before discount and booking fee."""
-        return self.price - self.booking_fee + self.discount
+        """The organizer's price of the admission, before discount and booking fee."""
+        return self.admission_price - self.booking_fee + self.discount
 
     @property
     def unrefunded_price(self) -> int:
@@ -653,7 +689,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     @property
     def taxes(self) -> tuple[Tax, ...]:
         """The total by VAT rate, before refunds."""
-        return taxes_of((ticket.vat_rate, ticket.price) for ticket in self.tickets)
+        parts = (part for ticket in self.tickets for part in ticket.parts)
+        return taxes_of((part.vat_rate, part.price) for part in parts)
 
     @property
     def is_test(self) -> bool:

@@ -49,6 +49,7 @@ from services.ticketing.core.http.table_schemas import (
 )
 
 EXAMPLE_TYPE = f"ett_{EXAMPLE_ID}"
+EXAMPLE_ADD_ON = f"addon_{EXAMPLE_ID}"
 EXAMPLE_LINK = (
     "http://localhost/verify/2001GO7TD3RV38JSCHHEIWTGSFEEH01U48WOX7JXJG50TBUGA53SCN8"
     "9GKXGDXA03XCE8BGUB6CU508I0XWNFBO3R7UAJ13P4I6JV6AEWEFDE8IULB2PEUP1GPVPE5VWDX4T0G"
@@ -88,6 +89,15 @@ class TicketStatusView(View, frozen=True):
     ]
 
 
+class TicketAddOnView(View, frozen=True, kw_only=True):
+    """The units of one add-on on a ticket."""
+
+    id: Annotated[str, about("ID of the add-on.", EXAMPLE_ADD_ON)]
+    name: Annotated[str, about("Name of the add-on when it was ordered.")]
+    quantity: Annotated[int, about("Number of units.")]
+    redeemed: Annotated[int, about("Units that are used. 0 for the buyer if `isTransferred`.")]
+
+
 class TicketView(View, frozen=True, kw_only=True):
     """A ticket."""
 
@@ -101,7 +111,10 @@ class TicketView(View, frozen=True, kw_only=True):
     ]
     ticket_type_id: Annotated[str, about("ID of the ticket type.")]
     type: Annotated[str, about("Name of the ticket type.")]
-    price: Annotated[MoneyView, about("Price when it was ordered. 0 if `isReceived`.")]
+    price: Annotated[MoneyView, about("Price with add-ons when ordered. 0 if `isReceived`.")]
+    add_ons: Annotated[
+        list[TicketAddOnView] | None, about("Extras that the ticket's code redeems, if any.")
+    ] = None
     purchase_date: Annotated[Timestamp, about("Time at which the order was placed.")]
     status: Annotated[TicketStatusView, about("Current status of the ticket.")]
     is_disputed: Annotated[
@@ -329,6 +342,13 @@ def ticket_view(
         ticket_type_id=ticket.type_id,
         type=ticket.type_name,
         price=money(ticket.price, order.currency),
+        add_ons=[
+            TicketAddOnView(
+                id=item.id, name=item.name, quantity=item.quantity, redeemed=item.redeemed
+            )
+            for item in ticket.add_ons
+        ]
+        or None,
         purchase_date=instant_text(order.created_at),
         status=TicketStatusView("CANCELLED" if ticket.status == "DISPUTED" else ticket.status),
         is_disputed=ticket.status == "DISPUTED" or None,

@@ -128,7 +128,7 @@ def _emailed_tickets(printables: Sequence[PrintableTicket], language: str) -> li
         tickets.append(
             EmailedTicket(
                 attendee_name=printable.ticket.attendee_name,
-                type_name=text.type_name(printable.ticket, language),
+                type_name=text.type_and_add_ons(printable.ticket, language),
                 gate_name=printable.gate_name,
                 short_code="" if void_notice else printable.short_code,
                 qr_code=qr_codes.png(printable.qr_url) if has_qr_code else None,

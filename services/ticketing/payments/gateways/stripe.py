@@ -21,6 +21,7 @@ from services.contracts.translations import Catalog
 from services.kit.runtime import logs, sandboxing
 from services.kit.runtime.clock import utc_now
 from services.kit.runtime.metrics import Counter as Metric
+from services.ticketing.core.domain.add_on_sales import count_add_ons
 from services.ticketing.core.domain.orders import (
     Checkout,
     Dispute,
@@ -544,7 +545,10 @@ def _session_params(order: Order, cancel_url: str, email: str = "") -> "SessionC
     Text that a user wrote must never go into `custom_text`, which Stripe renders as Markdown.
     """
     checkout = order.checkout
-    session = _common_params(order, cancel_url)
+    lines = Counter((ticket.type_name, ticket.admission_price) for ticket in order.tickets)
+    for (name, price, _), quantity in count_add_ons(order.tickets).items():
+        lines[name, price] += quantity
+    session = _common_params(order, cancel_url, lines)
     if checkout.title:
         for line in session["line_items"]:
             line["price_data"]["product_data"]["description"] = checkout.title[:MAX_TEXT]
@@ -571,15 +575,17 @@ def _session_params(order: Order, cancel_url: str, email: str = "") -> "SessionC
 def _params_of_0_2_0(order: Order, cancel_url: str) -> "SessionCreateParams":
     """Return the parameters with which release 0.2.0 created an order's Checkout Session."""
     checkout = order.checkout
-    session = _common_params(order, cancel_url)
+    lines = Counter((ticket.type_name, ticket.price) for ticket in order.tickets)
+    session = _common_params(order, cancel_url, lines)
     if checkout.title:
         message = TEXTS.translate(checkout.language, "submit-message", title=checkout.title)
         session["custom_text"] = {"submit": {"message": message[:MAX_TEXT]}}
     return session
 
 
-def _common_params(order: Order, cancel_url: str) -> "SessionCreateParams":
-    lines = Counter((ticket.type_name, ticket.price) for ticket in order.tickets)
+def _common_params(
+    order: Order, cancel_url: str, lines: Counter[tuple[str, int]]
+) -> "SessionCreateParams":
     checkout = order.checkout
     metadata = {"orderId": order.id}
     session: SessionCreateParams = {

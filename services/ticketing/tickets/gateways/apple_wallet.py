@@ -20,6 +20,7 @@ from services.contracts.errors import UnavailableError
 from services.contracts.languages import language_or_default
 from services.kit.runtime.metrics import Gauge
 from services.kit.runtime.settings import SettingsError
+from services.ticketing.core.domain import add_ons
 from services.ticketing.core.domain.events import start_time
 from services.ticketing.tickets.domain import PrintableTicket
 from services.ticketing.tickets.gateways.text import (
@@ -143,6 +144,7 @@ def _pass_data(printable: PrintableTicket, language: str, *, simulated: bool) ->
     back_fields.append(
         ("entry", labels["code"], entry_rule(printable.event, printable.entry_rules, language))
     )
+    back_fields.append(("addOns", labels["addOns"], add_ons.summary(ticket.add_ons)))
     if simulated or was_simulated(printable):
         back_fields.append(("simulated", "", labels["simulated"]))
     return {

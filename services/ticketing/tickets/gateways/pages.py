@@ -21,7 +21,7 @@ from services.ticketing.tickets.gateways.text import (
     format_start,
     order_facts,
     title,
-    type_name,
+    type_and_add_ons,
     void_notice,
     was_simulated,
 )
@@ -93,7 +93,7 @@ def _page(printable: PrintableTicket, language: str) -> dict[str, Any]:
         "title": without_links(title(printable)),
         "position": labels["position"].format(number=number, count=len(order.tickets)),
         "attendee": without_links(ticket.attendee_name),
-        "type": without_links(type_name(printable.ticket, language)),
+        "type": without_links(type_and_add_ons(printable.ticket, language)),
         "eventFacts": _labelled(event_facts, labels),
         "entryRule": entry_rule(printable.event, printable.entry_rules, language),
         "orderFacts": _labelled(order_facts(printable, language), labels),

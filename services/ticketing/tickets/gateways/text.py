@@ -11,6 +11,7 @@ from babel.numbers import format_currency
 
 from services.contracts.languages import date_locale
 from services.contracts.translations import Catalog
+from services.ticketing.core.domain import add_ons
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.money import major
 from services.ticketing.core.domain.orders import Ticket
@@ -55,6 +56,11 @@ def type_name(ticket: Ticket, language: str) -> str:
     """Return the ticket type's name. Only the built-in STANDARD type is translated."""
     name = ticket.type_name
     return LABELS[language]["standard"] if name == "STANDARD" else name
+
+
+def type_and_add_ons(ticket: Ticket, language: str) -> str:
+    """Return the ticket type's name followed by the ticket's add-ons, if it has any."""
+    return " + ".join(filter(None, (type_name(ticket, language), add_ons.summary(ticket.add_ons))))
 
 
 def order_facts(printable: PrintableTicket, language: str) -> dict[str, str]:

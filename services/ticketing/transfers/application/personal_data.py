@@ -10,6 +10,7 @@ from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.erasure import Erased
 from services.kit.http.paging import Window
 from services.kit.runtime.clock import instant_text
+from services.ticketing.core.application.add_on_export import exported_add_ons
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import Events, Orders
 from services.ticketing.core.domain.events import Event
@@ -73,6 +74,7 @@ class TransferData:
                     "eventId": order.event_id,
                     "type": ticket.type_name,
                     "attendeeName": ticket.attendee_name,
+                    "addOns": exported_add_ons(ticket),
                     "status": ticket.status,
                     "usedAt": ticket.used_at and instant_text(ticket.used_at),
                 }

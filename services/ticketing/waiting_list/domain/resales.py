@@ -53,12 +53,17 @@ def quote(order: Order, ticket: Ticket, ticket_type: TicketType, now: datetime) 
     face_value = min(ticket.face_value, ticket_type.price_at(now))
     share = _share(order, ticket.id)
     refund = share
-    if face_value < (paid := ticket.price - ticket.booking_fee):
+    add_on_price = ticket.price - ticket.admission_price
+    if face_value < (paid := ticket.admission_price - ticket.booking_fee):
         unit = money.step(order.currency)
-        refund = min(share, ticket.price * face_value // paid // unit * unit)
+        refund = min(
+            share, ticket.admission_price * face_value // paid // unit * unit + add_on_price
+        )
     if not refund:
         raise ConflictError("there is no payment to refund for this ticket", code="not-resellable")
     lost_revenue = totals_of(order).earned - totals_of(resold(order, ticket.id, now, refund)).earned
+    # The add-ons return to their stock, so the next buyer's ticket does not have to cover them.
+    lost_revenue -= add_on_price - sum(add_on.fee for add_on in ticket.add_ons)
     return ResaleQuote(
         currency=order.currency,
         face_value=face_value,
@@ -101,7 +106,8 @@ def check_listable(
     Raises:
         ConflictError: the ticket or its sale does not allow a listing.
     """
-    if ticket.status != "ACTIVE" or has_entered(ticket) or order.payment.disputed:
+    is_used = has_entered(ticket) or ticket.has_used_add_on
+    if ticket.status != "ACTIVE" or is_used or order.payment.disputed:
         raise ConflictError("only a valid, unused ticket can be resold", code="not-resellable")
     if not order.payment.received or not _share(order, ticket.id):
         raise ConflictError("there is no payment to refund for this ticket", code="not-resellable")
