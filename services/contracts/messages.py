@@ -384,7 +384,7 @@ class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
     - ``amount``: the refund in major units of ``currency``, or 0 for free tickets.
     - ``reason``: ``amount`` if an amount was refunded and all tickets stay valid, ``returned``
       if the buyer returned tickets, ``holder-returned`` if the recipient of a transfer did,
-      ``resold`` if a listed ticket was resold,
+      ``resold`` if a listed ticket was resold, ``no-show`` if a table was released,
       ``bank-transfer`` if an earlier refund that failed is paid by bank transfer, or
       ``dispute-reversed`` if the late win of a dispute cannot restore tickets. Otherwise absent.
     - ``retained``: the part of the returned or resold tickets' price that is not refunded.

@@ -23,6 +23,7 @@ from services.ticketing.refunds import http as refunds
 from services.ticketing.reports import http as reports
 from services.ticketing.sale_alerts import http as sale_alerts
 from services.ticketing.sale_setups import http as sale_setups
+from services.ticketing.tables import http as tables
 from services.ticketing.tickets import http as tickets
 from services.ticketing.transfers import http as transfers
 from services.ticketing.waiting_list import http as waiting_list
@@ -44,6 +45,7 @@ HTTP_LAYERS = (
     google_wallet,
     transfers,
     waiting_list,
+    tables,
     order_management,
     sale_setups,
     leftovers,

@@ -35,6 +35,7 @@ from services.ticketing.reports import wiring as reports_wiring
 from services.ticketing.sale_alerts import wiring as sale_alerts_wiring
 from services.ticketing.sale_setups import wiring as sale_setups_wiring
 from services.ticketing.settings import TicketingSettings as Settings
+from services.ticketing.tables import wiring as tables_wiring
 from services.ticketing.tickets import wiring as tickets_wiring
 from services.ticketing.transfers import wiring as transfers_wiring
 from services.ticketing.waiting_list import wiring as waiting_list_wiring
@@ -153,6 +154,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
             door_wiring.build_event_follower(core),
             guest_list_wiring.build_event_follower(core),
             refunds.event_follower,
+            tables_wiring.build_event_follower(core),
         ],
     )
     guest_key = guest_checkout_wiring.build_key(core)
@@ -244,6 +246,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         promo_codes=promo_codes.management,
         promoters=promoters.use_cases,
     )
+    tables = tables_wiring.build(core, order_writer=order_writer, ticket_types=catalog.ticket_types)
     # Restore hooks and erasures run in this order. Ticket codes are revoked before transfers are
     # repeated, and the seller is erased last.
     merged = merge(
@@ -264,6 +267,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         audience.feature,
         sale_alerts_wiring.build(core, secrets=guest_key.secrets),
         promoters.feature,
+        tables.feature,
         promo_codes.feature,
         sale_setups.feature,
         leftovers.feature,

@@ -16,6 +16,7 @@ from services.kit.storage.ports import Replica, Restrictions
 from services.ticketing.core.application.add_on_export import exported_add_ons
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
+from services.ticketing.core.application.table_export import exported_table
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.money import major
@@ -111,6 +112,7 @@ class UserData:
                     "ref": order.ref,
                     "source": order.source,
                     "campaignId": order.campaign_id,
+                    "table": exported_table(order),
                 }
                 payment = {
                     "currency": order.currency,

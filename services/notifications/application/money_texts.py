@@ -44,6 +44,8 @@ def sentence_keys(kind: Kind, metadata: Mapping[str, Any], *, is_before_payout: 
 def _refund_sentence_keys(metadata: Mapping[str, Any], refund_key: str) -> list[str]:
     if metadata.get("reason") == "bank-transfer":
         return ["money.bank-refund"]
+    if metadata.get("reason") == "no-show" and metadata.get("retained"):
+        return ["money.refund-reason.no-show", "money.retained-deposit"]
     keys = []
     if metadata.get("awaitsDispute") and metadata.get("amount"):
         keys.append("money.refund-awaits-dispute")

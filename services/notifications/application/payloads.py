@@ -27,7 +27,8 @@ RefundReason = Annotated[
     about(
         "`amount` if a refund leaves all tickets valid, `returned` if the buyer returned "
         "tickets, `holder-returned` if the recipient of a transfer did, "
-        "`resold` if a listed ticket was resold, `bank-transfer` if a failed refund "
+        "`resold` if a listed ticket was resold, `no-show` if a table was released after its "
+        "cut-off, `bank-transfer` if a failed refund "
         "is paid by bank transfer, or `dispute-reversed` if the late win of "
         "a dispute cannot restore tickets. Otherwise absent."
     ),

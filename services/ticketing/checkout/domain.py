@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
-from services.ticketing.core.domain import money, order_numbers
+from services.ticketing.core.domain import money, order_numbers, table_sales
 from services.ticketing.core.domain.add_on_sales import AddOnChoice
 from services.ticketing.core.domain.commissions import Referral
 from services.ticketing.core.domain.emails import email_address, valid_language
@@ -34,6 +34,7 @@ from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.sources import attribute
 from services.ticketing.core.domain.stock import StockChange, sold_out_error
 from services.ticketing.core.domain.ticket_types import TicketType
+from services.ticketing.core.domain.zones import TableBooking
 from services.ticketing.promo_codes.domain import PromoCode, normalized
 
 # In a success URL, this placeholder is replaced with the ID of the new order.
@@ -50,6 +51,7 @@ class Item(msgspec.Struct, frozen=True, omit_defaults=True):
     type_id: str
     attendee_name: str
     add_ons: tuple[AddOnChoice, ...] = ()
+    table_rate_id: str | None = None
 
 
 class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -148,10 +150,12 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
 
         Raises:
             NotFoundError: a ticket type does not exist.
+            InvalidError: the items are no valid party for a table.
             ConflictError: the tickets are sold out, held, or outside their sale period.
         """
         if any(item.type_id not in ticket_types for item in self.items):
             raise NotFoundError("ticketTypeId: no such ticket type")
+        table_booking(self.items, ticket_types)
         for type_id, quantity in self.quantities.items():
             ticket_type = ticket_types[type_id]
             ticket_type.check_sale(now)
@@ -204,6 +208,8 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         )
         first_type = next(iter(ticket_types.values()))
         start = start_time(event)
+        if table := table_booking(self.items, ticket_types):
+            table = replace(table, hold_minutes=table_sales.hold_minutes_at(table, event, now))
         return Order(
             id=order_id,
             number=order_numbers.generate(),
@@ -211,6 +217,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             event_id=first_type.event_id,
             currency=first_type.currency,
             tickets=tickets,
+            table=table,
             code=applied_code(code, tickets, ticket_types),
             status="PENDING",
             created_at=now,
@@ -238,6 +245,8 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         """
         if [item.type_id for item in self.items] != [item.type_id for item in cart.tickets]:
             raise InvalidError("items: expected the cart's tickets, in order", field="items")
+        if any(item.table_rate_id for item in self.items):
+            raise InvalidError("tableRateId: a table is booked without a cart", field="tableRateId")
         if cart.cart_code != self.code:
             raise InvalidError("code: expected the cart's promo code", field="code")
         tickets = tuple(
@@ -294,6 +303,14 @@ def leaves_enough(ticket_type: TicketType, quantity: int, now: datetime) -> bool
     return held <= ticket_type.available - quantity
 
 
+def table_booking(
+    items: Sequence[Item], ticket_types: Mapping[str, TicketType]
+) -> TableBooking | None:
+    """Return the booking that items ask for, if any. See `table_sales.requested_booking`."""
+    item_types = [ticket_types[item.type_id] for item in items]
+    return table_sales.requested_booking(item_types, [item.table_rate_id for item in items])
+
+
 def priced_tickets(
     items: Sequence[Item],
     ticket_types: Mapping[str, TicketType],
@@ -317,6 +334,8 @@ def priced_tickets(
     item_types = [ticket_types[item.type_id] for item in items]
     face_values = face_values or [None] * len(items)
     phase_prices = _phase_prices(item_types, face_values, now)
+    if table := table_booking(items, ticket_types):
+        phase_prices = table_sales.deposit_shares(table, item_types[0].currency)
     prices = [
         price if face_value is None else min(price, face_value)
         for price, face_value in zip(phase_prices, face_values, strict=True)
@@ -391,6 +410,8 @@ def _tickets(
     ):
         # Rounding must not make a ticket cost more than its listed price.
         fee = min(share, ticket_type.fee_on(price))
+        if ticket_type.zone is not None and ticket_type.passes_fee:
+            fee = share  # A table is listed with the fee on its whole deposit.
         tickets.append(
             Ticket(
                 id=f"ticket_{gate_digits}{str(uuid.uuid4())[4:]}",

@@ -193,6 +193,8 @@ class PromoCode(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_
 
     def applies_to(self, ticket_type: TicketType) -> bool:
         """Return whether the code is valid for a ticket type. A hidden type must be named."""
+        if ticket_type.zone is not None:
+            return False
         if self.rules.type_ids:
             return ticket_type.id in self.rules.type_ids
         return not ticket_type.is_hidden

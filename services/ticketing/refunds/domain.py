@@ -74,6 +74,10 @@ def quote(
     ]
     if not unused_ids or (ticket_ids is not None and len(unused_ids) != len(chosen)):
         raise _not_refundable("only valid, unused tickets that you still hold can be returned")
+    # Otherwise a party could keep its table for a fraction of the deposit.
+    valid_count = sum(ticket.status in orders.SOLD for ticket in order.tickets)
+    if order.table is not None and withdrawal_deadline is None and len(unused_ids) < valid_count:
+        raise _not_refundable("a table is cancelled as a whole, by a buyer who holds all tickets")
     percent, reason, valid_until = _terms(order, event, withdrawal_deadline, now)
     returned = orders.returned(order, unused_ids, percent)
     return ReturnQuote(

@@ -13,6 +13,7 @@ from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.ticket_types import DoorTerms, Phase, TicketType
+from services.ticketing.core.domain.zones import Zone
 from services.ticketing.door.domain.settings import DEFAULT_GATE, DoorSettings
 from services.ticketing.door.domain.verdicts import Gate, Reentry
 
@@ -43,6 +44,7 @@ class TypeSetup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     is_hidden: bool
     serves_waiting_lists: bool
     door_terms: DoorTerms | None = None
+    zone: Zone | None = None
 
     @classmethod
     def of(cls, ticket_type: TicketType) -> "TypeSetup":
@@ -56,7 +58,9 @@ class TypeSetup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     @property
     def is_paid(self) -> bool:
-        """Whether the ticket has a price in any phase."""
+        """Whether the ticket has a price in any phase, or the zone has a deposit."""
+        if self.zone is not None:
+            return self.zone.has_deposit
         return bool(self.price) or any(phase.price for phase in self.phases)
 
     def applied_to(self, ticket_type: TicketType) -> TicketType:

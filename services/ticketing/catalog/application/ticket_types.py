@@ -29,6 +29,7 @@ from services.kit.storage.ports import Outbox, Replica, Restrictions, Transactio
 from services.ticketing.catalog.application.ports import EventsClient, PayoutAccounts
 from services.ticketing.catalog.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.catalog.application.withdrawals import Withdrawals
+from services.ticketing.catalog.application.zone_terms import ZoneTerms, check_bookings_fit
 from services.ticketing.catalog.gateways.rates import CentralBankRates
 from services.ticketing.core.application.event_replica import get_event, store_event
 from services.ticketing.core.application.ports import Events, Orders, SellerApprovals, TicketTypes
@@ -36,6 +37,7 @@ from services.ticketing.core.application.stock import Stock
 from services.ticketing.core.domain import money, ticket_types
 from services.ticketing.core.domain.events import Event, User, is_visible, start_time
 from services.ticketing.core.domain.fees import PaymentSettings
+from services.ticketing.core.domain.table_bookings import bookings_of
 from services.ticketing.core.domain.ticket_types import MAX_TYPES, Phase, TicketType
 from services.ticketing.core.domain.totals import MAX_VAT_PERCENT
 from services.ticketing.payments.application.ports import PaymentProvider
@@ -61,6 +63,7 @@ class Terms(msgspec.Struct, frozen=True, kw_only=True):
             back.
         quantity: the total number of tickets.
         vat_rate: the VAT rate in percent.
+        zone: the tables and rates, if the type is a table zone.
     """
 
     price: float
@@ -75,6 +78,7 @@ class Terms(msgspec.Struct, frozen=True, kw_only=True):
     passes_fee: bool | UnsetType = UNSET
     is_hidden: bool | UnsetType = UNSET
     serves_waiting_lists: bool | UnsetType = UNSET
+    zone: ZoneTerms | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -171,6 +175,8 @@ class TicketTypeUseCases:
                 approval.
         """
         stored = await self._get_ticket_type(caller, type_id)
+        if (stored.zone is None) != (terms.zone is None):
+            raise NotFoundError("no such table zone" if terms.zone else "no such ticket type")
         latest = await self._latest_event(stored.event_id, terms)
         # An organizer whose account was restricted must still be able to stop or correct a sale.
         can_be_paid = stored.is_paid or await self._can_be_paid(caller, terms)
@@ -187,6 +193,9 @@ class TicketTypeUseCases:
             others = [other for other in types if other.id != type_id]
             current = before.rescheduled(start_time(latest or event))
             changed = await self._with_terms(current, terms, others)
+            if before.zone and changed.zone:
+                bookings = bookings_of(await self.orders.list_holding_tables(type_id))
+                check_bookings_fit(before.zone, changed.zone, bookings)
             changed = ticket_types.with_first_chance(before, changed, others, self.clock())
             ticket_types.check_payable(changed)
             self._check_may_charge(caller, changed, can_be_paid=can_be_paid)
@@ -206,7 +215,8 @@ class TicketTypeUseCases:
 
     async def _can_be_paid(self, caller: Identity, terms: Terms) -> bool:
         """Check the caller's payout account, unless the tickets are free."""
-        if not terms.price and not terms.phases:
+        has_deposit = terms.zone is not None and any(rate.deposit for rate in terms.zone.rates)
+        if not terms.price and not terms.phases and not has_deposit:
             return True
         return await self.payout_accounts.may_charge(caller.user_id or "")
 
@@ -299,6 +309,7 @@ class TicketTypeUseCases:
             "description": terms.description
             if terms.description is UNSET
             else ticket_types.description(terms.description),
+            "zone": terms.zone and terms.zone.zone(currency, minimum),
             "sale_start": terms.sale_start,
             "sale_end": terms.sale_end,
             "buyer_limit": terms.buyer_limit,
@@ -402,7 +413,7 @@ class TicketTypeUseCases:
         return ticket_type
 
     async def list_by_event(self, visitor: Identity | None, event_id: str) -> Sequence[TicketType]:
-        """Return an event's ticket types, oldest first. Only its organizers see hidden ones.
+        """Return an event's ticket types without its zones. Only organizers see hidden ones.
 
         Raises:
             ForbiddenError: the event is over, and the visitor is not one of its organizers.
@@ -411,7 +422,11 @@ class TicketTypeUseCases:
         """
         event = await self.visible_event(visitor, event_id)
         types = await self.ticket_types.list_by_event(event_id)
-        return [item for item in types if _is_shown_to(visitor, item, event)]
+        return [item for item in types if not item.zone and _is_shown_to(visitor, item, event)]
+
+    async def zone_ids(self, event_id: str) -> Sequence[str]:
+        """Return the IDs of an event's table zones."""
+        return [item.id for item in await self.ticket_types.list_by_event(event_id) if item.zone]
 
     async def resale_prices(
         self, visitor: Identity | None, types: Sequence[TicketType]

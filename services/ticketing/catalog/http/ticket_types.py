@@ -206,10 +206,13 @@ class EventController(Controller):
         if types.payment_settings.requires_seller_approval:
             # No change stream follows the sellers, so a decision cannot invalidate this response.
             expires_at = utc_now() + timedelta(seconds=1)
-        mark_public(Public(source_ids=(event_id,), until=expires_at, is_writer=lambda _: True))
+        zone_ids = await types.zone_ids(event_id)
+        source_ids = (event_id, *zone_ids)
+        mark_public(Public(source_ids=source_ids, until=expires_at, is_writer=lambda _: True))
         return schemas.event_view(
             event_id,
             event,
+            has_tables=bool(zone_ids),
             sales_stopped=types.is_sale_stopped(event_id, event),
             paid_sales_stopped=await types.is_paid_sale_stopped(event),
         )

@@ -125,7 +125,7 @@ class Reservations:
             _check_unlocked(purchase, ticket_types, code)
             allotted = await self._count_allotted(purchase, ticket_types, code)
             purchase.check_availability(ticket_types, self.clock(), allotted)
-        except (ConflictError, TooManyRequestsError):
+        except (ConflictError, InvalidError, TooManyRequestsError):
             # A sold-out response must not reveal a hidden event.
             for event_id in {ticket_type.event_id for ticket_type in ticket_types.values()}:
                 await self.check_measures(event_id, purchase.user_id)
@@ -510,6 +510,8 @@ def _check_unlocked(
     purchase: Purchase, ticket_types: Mapping[str, TicketType], code: PromoCode | None
 ) -> None:
     """Raise the same `NotFoundError` for an unknown ticket type and for a locked hidden one."""
-    for type_id in purchase.quantities:
-        if type_id not in ticket_types or not is_unlocked(ticket_types[type_id], code):
+    for item in purchase.items:
+        ticket_type = ticket_types.get(item.type_id)
+        is_table = ticket_type and ticket_type.zone and item.table_rate_id
+        if ticket_type is None or not (is_table or is_unlocked(ticket_type, code)):
             raise NotFoundError("ticketTypeId: no such ticket type")

@@ -112,7 +112,12 @@ class CheckoutController(Controller):
             503,
             codes={
                 403: ["email-not-verified", "confirmation-required"],
-                409: [*CHECKOUT_ERRORS[409], "add-on-unavailable", "guest-checkout-unavailable"],
+                409: [
+                    *CHECKOUT_ERRORS[409],
+                    "add-on-unavailable",
+                    "guest-checkout-unavailable",
+                    "table-limit",
+                ],
                 429: CHECKOUT_ERRORS[429],
             },
         ),

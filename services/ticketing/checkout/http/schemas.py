@@ -48,11 +48,20 @@ class ItemInput(Input, frozen=True, forbid_unknown_fields=True):
         Annotated[list[AddOnChoiceInput], Meta(max_length=MAX_ADD_ONS)] | None,
         about("Add-ons for this ticket. Their prices are added to a quote's or cart's total.", []),
     ] = None
+    table_rate_id: Annotated[
+        Annotated[str, Meta(max_length=64)] | None,
+        about("For a guest at a table, the ID of the zone's rate. Empty means no table.", ""),
+    ] = None
 
     def item(self) -> Item:
         """Convert the request's value to an `Item`."""
         choices = tuple(AddOnChoice(item.add_on_id, item.quantity) for item in self.add_ons or ())
-        return Item(self.ticket_type_id, self.attendee_name, add_ons=choices)
+        return Item(
+            self.ticket_type_id,
+            self.attendee_name,
+            add_ons=choices,
+            table_rate_id=self.table_rate_id or None,
+        )
 
 
 class CartInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):

@@ -23,7 +23,13 @@ from services.ticketing.core.domain.orders import Order, changed_disputes
 from services.ticketing.core.domain.ticket_types import TicketType
 
 RefundReason = Literal[
-    "amount", "returned", "holder-returned", "resold", "bank-transfer", "dispute-reversed"
+    "amount",
+    "returned",
+    "holder-returned",
+    "resold",
+    "bank-transfer",
+    "dispute-reversed",
+    "no-show",
 ]
 
 

@@ -11,9 +11,11 @@ from services.contracts.errors import ConflictError, ForbiddenError, TooManyRequ
 from services.contracts.guest_buyers import is_guest_buyer
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import HELD, MAX_TICKETS, SOLD, Order
+from services.ticketing.core.domain.table_bookings import holds_table
 from services.ticketing.core.domain.ticket_types import TicketType
 
 DEFAULT_BUYER_LIMIT = 10
+MAX_TABLES_PER_BUYER = 2
 # How long a checkout that was left unpaid counts towards blocking the buyer's next checkout.
 ABANDONMENT_WINDOW = timedelta(days=1)
 # Minutes that a buyer must wait after leaving the first, second, third (and so on) checkout unpaid.
@@ -24,8 +26,23 @@ def find_excess(
     new_order: Order, others: Sequence[Order], event: Event, ticket_types: Collection[TicketType]
 ) -> ConflictError | None:
     """Return an error if one buyer's orders exceed the limit of the event or of a ticket type."""
+    if new_order.table is not None:
+        return _find_table_excess(new_order, others)
     ordered_ids = {ticket.type_id for ticket in new_order.tickets}
     return find_count_excess(count_tickets([new_order, *others]), ordered_ids, event, ticket_types)
+
+
+def _find_table_excess(new_order: Order, others: Sequence[Order]) -> ConflictError | None:
+    # An order with fewer tickets than guests is the part that a guest has received by transfer.
+    booked = [
+        order
+        for order in (new_order, *others)
+        if order.table and order.table.party_size == len(order.tickets) and holds_table(order)
+    ]
+    if len(booked) <= MAX_TABLES_PER_BUYER:
+        return None
+    message = f"items: at most {MAX_TABLES_PER_BUYER} tables for each buyer of this event"
+    return ConflictError(message, code="table-limit", field="items")
 
 
 def count_tickets(orders: Sequence[Order]) -> Counter[str]:
@@ -33,6 +50,7 @@ def count_tickets(orders: Sequence[Order]) -> Counter[str]:
     return Counter(
         ticket.type_id
         for order in orders
+        if order.table is None
         for ticket in order.tickets
         if ticket.status in HELD | SOLD or ticket.is_listed
     )

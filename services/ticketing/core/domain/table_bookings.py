@@ -6,7 +6,6 @@ from datetime import UTC, datetime, timedelta
 from msgspec.structs import replace
 
 from services.contracts import nights
-from services.contracts.errors import ConflictError
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.orders import HELD, SOLD, Order, has_entered
 from services.ticketing.core.domain.zones import TableBooking, Zone, count_unseated
@@ -88,8 +87,3 @@ def seated(zone: Zone, others: Sequence[TableBooking], order: Order) -> Order | 
     """
     booking = order.table and replace(order.table, table_name=None)
     return replace(order, table=booking) if booking and has_room(zone, others, booking) else None
-
-
-def no_table_error() -> ConflictError:
-    """Return the error for a party for which a zone has no table left."""
-    return ConflictError("no table is left in this zone for a party of this size", code="sold-out")

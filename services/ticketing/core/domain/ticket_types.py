@@ -423,6 +423,8 @@ def check_payable(ticket_type: TicketType) -> None:
         InvalidError: a price is too high.
     """
     prices = [("phases", phase.price) for phase in ticket_type.phases]
+    if ticket_type.zone is not None:
+        prices += [("rates.deposit", rate.deposit) for rate in ticket_type.zone.rates]
     for field, price in [("price", ticket_type.price), *prices]:
         if ticket_type.with_booking_fee(price) > MAX_AMOUNT:
             limit = format_maximum(ticket_type.currency)

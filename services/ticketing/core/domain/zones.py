@@ -6,7 +6,6 @@ units and include VAT.
 
 import hashlib
 from collections.abc import Iterable
-from datetime import datetime
 from typing import Final, Literal
 
 import msgspec
@@ -97,7 +96,6 @@ class TableBooking(msgspec.Struct, frozen=True, kw_only=True, rename="camel", om
     state: BookingState
     table_name: str | None = None
     hold_minutes: int | None = None
-    no_show_at: datetime | None = None
     released_ticket_ids: tuple[str, ...] = ()
     balance_paid: int = 0
     balance_entry_id: str | None = None

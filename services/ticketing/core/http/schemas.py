@@ -263,6 +263,7 @@ class EventView(View, frozen=True, kw_only=True):
     ] = None
     allows_transfers: Annotated[bool, about("Whether holders can transfer their tickets.")]
     allows_resale: Annotated[bool, about("Whether holders can list their tickets for resale.")]
+    has_tables: Annotated[bool | None, about("True if the event has table zones.")] = None
     sales_stopped: Annotated[bool, about("True if an administrator has stopped the sale.")] = False
     paid_sales_stopped: Annotated[
         bool, about("True if paid tickets cannot be ordered until the organizer is verified.")
@@ -371,7 +372,12 @@ def _resale_status(ticket: Ticket) -> Literal["listed", "resold"] | None:
 
 
 def event_view(
-    event_id: str, event: Event, *, sales_stopped: bool = False, paid_sales_stopped: bool = False
+    event_id: str,
+    event: Event,
+    *,
+    has_tables: bool = False,
+    sales_stopped: bool = False,
+    paid_sales_stopped: bool = False,
 ) -> EventView:
     """Convert an event to its response schema."""
     return EventView(
@@ -385,6 +391,7 @@ def event_view(
         allows_transfers=not event.blocks_transfers,
         allows_resale=not event.blocks_resale,
         refund_policy=policy_view(event.refund_policy),
+        has_tables=has_tables or None,
         sales_stopped=sales_stopped,
         paid_sales_stopped=paid_sales_stopped,
     )

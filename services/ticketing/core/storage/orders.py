@@ -64,6 +64,12 @@ RELEASED_CART: Document = {"isCart": True, "status": "CANCELLED"}
 HELD_OR_EVER_SOLD: Document = {
     "$or": [{"tickets.status": {"$ne": "PAYMENT_FAILED"}}, {"payment.received": {"$gt": 0}}]
 }
+# The branches of an `$or` that is equivalent to `table_bookings.holds_table`.
+HOLDS_TABLE: list[Document] = [
+    {"tickets.status": {"$in": [*HELD, *SOLD]}},
+    {"tickets.usedAt": {"$type": "date"}},
+    {"tickets.door.presence": {"$type": "string"}},
+]
 # The holder of a ticket, after `$unwind`.
 HOLDER_ID: Document = {"$ifNull": ["$tickets.holderId", "$userId"]}
 INDEXES: mongo.Indexes = {
@@ -378,12 +384,7 @@ class MongoOrders:
 
     async def list_holding_tables(self, zone_id: str) -> Sequence[Order]:
         """Return the orders that hold a table in a zone, including the current transaction's."""
-        is_holding = [
-            {"tickets.status": {"$in": [*HELD, *SOLD]}},
-            {"tickets.usedAt": {"$type": "date"}},
-            {"tickets.door.presence": {"$type": "string"}},
-        ]
-        query = {"table.zoneId": zone_id, "$or": is_holding}
+        query = {"table.zoneId": zone_id, "$or": HOLDS_TABLE}
         rows = self._rows.find(query, session=mongo.session())
         stored = [from_document(row, Order) async for row in rows]
         return [*stored, *(mongo.group_state() or {}).get(_zone_key(zone_id), [])]

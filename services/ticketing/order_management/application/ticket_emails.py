@@ -98,7 +98,7 @@ class TicketEmails:
             title=text.title(first),
             start=text.format_start(event, language),
             venue=text.format_location(event),
-            entry_rule=text.entry_rule(first.event, first.entry_rules, language),
+            entry_rule=text.entry_terms(first, language),
             items=await asyncio.to_thread(_emailed_tickets, printables, language),
             total=_total(first, language) if is_paid else "",
             payment_notice=text.LABELS[language]["simulated"] if is_simulated and is_paid else "",

@@ -317,7 +317,7 @@ class PromoCodeManagement:
             message = "ticketTypeNames: a code of one event takes ticketTypeIds"
             raise InvalidError(message, field="ticketTypeNames")
         types = await self.ticket_types.list_by_event(scope)
-        current_ids = {ticket_type.id for ticket_type in types}
+        current_ids = {ticket_type.id for ticket_type in types if ticket_type.zone is None}
         # A code stays editable after one of its ticket types was withdrawn.
         if not set(terms.rules.type_ids) <= {*current_ids, *(stored.type_ids if stored else ())}:
             message = "ticketTypeIds: expected ticket types of this event"

@@ -157,8 +157,13 @@ class SetupMerger:
         allowed = dict(updates)
         if wanted.capacity < before.taken:
             allowed.pop("capacity", None)
+        if before.zone and ("zone" not in allowed or not _keeps_booked_tables(before, wanted)):
+            # The quantity of a zone follows from its tables.
+            allowed.pop("zone", None)
+            allowed.pop("capacity", None)
         after = replace(current, **allowed).applied_to(before)
-        if wanted.currency != before.currency or not _is_valid(after):
+        is_same_kind = (wanted.zone is None) == (before.zone is None)
+        if wanted.currency != before.currency or not is_same_kind or not _is_valid(after):
             allowed = {}
             after = before
         if allowed:
@@ -308,6 +313,13 @@ def _changed_values(before: TicketType, after: TicketType) -> list[ValueChange]:
     ]
     values.append(ValueChange(before.capacity, after.capacity))
     return [value for value in values if value.before != value.after]
+
+
+def _keeps_booked_tables(before: TicketType, wanted: TypeSetup) -> bool:
+    """Return whether a zone has no bookings, or keeps all its tables."""
+    if not before.taken or before.zone is None or wanted.zone is None:
+        return True
+    return set(before.zone.tables) <= set(wanted.zone.tables)
 
 
 def _is_valid(ticket_type: TicketType) -> bool:

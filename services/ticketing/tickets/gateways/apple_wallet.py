@@ -25,7 +25,7 @@ from services.ticketing.core.domain.events import start_time
 from services.ticketing.tickets.domain import PrintableTicket
 from services.ticketing.tickets.gateways.text import (
     LABELS,
-    entry_rule,
+    entry_terms,
     format_location,
     format_start,
     order_facts,
@@ -141,9 +141,7 @@ def _pass_data(printable: PrintableTicket, language: str, *, simulated: bool) ->
     start = start_time(printable.event)
     facts = order_facts(printable, language)
     back_fields = [(key, labels[key], value) for key, value in facts.items()]
-    back_fields.append(
-        ("entry", labels["code"], entry_rule(printable.event, printable.entry_rules, language))
-    )
+    back_fields.append(("entry", labels["code"], entry_terms(printable, language)))
     back_fields.append(("addOns", labels["addOns"], add_ons.summary(ticket.add_ons)))
     if simulated or was_simulated(printable):
         back_fields.append(("simulated", "", labels["simulated"]))

@@ -16,7 +16,7 @@ from services.ticketing.tickets.domain import PrintableTicket
 from services.ticketing.tickets.gateways import qr_codes
 from services.ticketing.tickets.gateways.text import (
     LABELS,
-    entry_rule,
+    entry_terms,
     format_location,
     format_start,
     order_facts,
@@ -95,7 +95,7 @@ def _page(printable: PrintableTicket, language: str) -> dict[str, Any]:
         "attendee": without_links(ticket.attendee_name),
         "type": without_links(type_and_add_ons(printable.ticket, language)),
         "eventFacts": _labelled(event_facts, labels),
-        "entryRule": entry_rule(printable.event, printable.entry_rules, language),
+        "entryRule": entry_terms(printable, language),
         "orderFacts": _labelled(order_facts(printable, language), labels),
         **(
             {"void": void}

@@ -11,7 +11,7 @@ from babel.numbers import format_currency
 
 from services.contracts.languages import date_locale
 from services.contracts.translations import Catalog
-from services.ticketing.core.domain import add_ons
+from services.ticketing.core.domain import add_ons, table_bookings
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.money import major
 from services.ticketing.core.domain.orders import Ticket
@@ -39,6 +39,27 @@ def entry_rule(event: Event, rules: EntryRules, language: str) -> str:
     return " ".join(sentences)
 
 
+def entry_terms(printable: PrintableTicket, language: str) -> str:
+    """Return `entry_rule`, followed by the terms of a table. Only its buyer sees the amounts."""
+    order = printable.order
+    sentences = [entry_rule(printable.event, printable.entry_rules, language)]
+    if (booking := order.table) is None:
+        return sentences[0]
+    sentences.append(LABELS.translate(language, "tableParty", count=booking.party_size))
+    if cut_off := table_bookings.cut_off(printable.event, booking.hold_minutes):
+        time = _format_time(cut_off, printable.event, language)
+        sentences.append(LABELS.translate(language, "tableCutOff", time=time))
+    amounts = {
+        "tableBalance": table_bookings.balance_due(order),
+        "tableMinimumSpend": booking.rate.minimum_spend,
+    }
+    for key, amount in amounts.items():
+        if amount and printable.ticket.holder_id is None:
+            text = format_currency(major(amount, order.currency), order.currency, locale=language)
+            sentences.append(LABELS.translate(language, key, amount=text))
+    return " ".join(sentences)
+
+
 def title(printable: PrintableTicket) -> str:
     """Return the event's current title, falling back to its title at the time of purchase."""
     return printable.event.title or printable.order.checkout.title or "EvenToNight"
@@ -46,7 +67,7 @@ def title(printable: PrintableTicket) -> str:
 
 def price(printable: PrintableTicket, language: str) -> str:
     """Format the price paid for a ticket in the given language."""
-    if not printable.ticket.price:
+    if not printable.ticket.price and printable.order.table is None:
         return LABELS[language]["free"]
     currency = printable.order.currency
     return format_currency(major(printable.ticket.price, currency), currency, locale=language)

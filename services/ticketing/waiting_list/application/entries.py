@@ -299,7 +299,8 @@ class WaitingListUseCases:
         totals = await self.entries.totals(event_id)
         items = [(entry, users.get(entry.user_id, User())) for entry in entries]
         page = page_from_total(items, window, sum(total.entries for total in totals))
-        return Overview(page, await self.ticket_types.list_by_event(event_id), totals)
+        types = await self.ticket_types.list_by_event(event_id)
+        return Overview(page, [item for item in types if item.zone is None], totals)
 
     async def remove(self, caller: Identity, event_id: str, entry_id: str) -> None:
         """End an entry as the organizer, and notify its user. An ended entry is unchanged.

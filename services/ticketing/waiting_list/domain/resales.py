@@ -109,6 +109,8 @@ def check_listable(
     is_used = has_entered(ticket) or ticket.has_used_add_on
     if ticket.status != "ACTIVE" or is_used or order.payment.disputed:
         raise ConflictError("only a valid, unused ticket can be resold", code="not-resellable")
+    if order.table is not None:
+        raise ConflictError("a ticket for a table can only be transferred", code="not-resellable")
     if not order.payment.received or not _share(order, ticket.id):
         raise ConflictError("there is no payment to refund for this ticket", code="not-resellable")
     if ticket_type is None or is_sale_closed(ticket_type, event, now):
