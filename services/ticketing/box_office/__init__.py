@@ -1,0 +1,1 @@
+"""Sales at the door, with shifts, voids and offline allotments."""

@@ -1,0 +1,162 @@
+"""Lets organizers set door prices, read shifts, and close the shift of a lost phone."""
+
+import uuid
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from msgspec.structs import replace
+
+from services.contracts.errors import ConflictError, NotFoundError
+from services.kit import audit
+from services.kit.http.paging import Page, Window, page_from_lookahead
+from services.kit.identity.verifier import Identity
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Outbox, Transaction
+from services.ticketing.box_office.application.shift_writer import ShiftWriter
+from services.ticketing.box_office.domain import prices
+from services.ticketing.box_office.domain.entries import Entry, row_id
+from services.ticketing.box_office.domain.shifts import Shift
+from services.ticketing.box_office.storage import MongoShifts
+from services.ticketing.catalog.application.ticket_type_writer import TicketTypeWriter
+from services.ticketing.core.application.event_replica import get_event, lock_own_event
+from services.ticketing.core.application.ports import Events, TicketTypes
+from services.ticketing.core.domain import money
+from services.ticketing.core.domain.events import Event
+from services.ticketing.core.domain.ticket_types import DoorPrice, TicketType
+
+
+class PriceRequest(NamedTuple):
+    """A `DoorPrice` whose amount is in major units."""
+
+    amount: float
+    until_minutes: int | None
+
+
+@dataclass(frozen=True, kw_only=True)
+class BoxOfficeManagement:
+    """Manages an event's box office.
+
+    All methods raise `ForbiddenError` unless the caller created the event, and `NotFoundError` if
+    the event, the ticket type or the shift does not exist.
+    """
+
+    events: Events
+    ticket_types: TicketTypes
+    ticket_type_writer: TicketTypeWriter
+    shifts: MongoShifts
+    shift_writer: ShiftWriter
+    outbox: Outbox
+    transaction: Transaction
+    clock: Clock = utc_now
+
+    async def list_prices(
+        self, caller: Identity, event_id: str
+    ) -> tuple[Event, Sequence[TicketType]]:
+        """Return an event with all its ticket types."""
+        event = await self._event(caller, event_id)
+        return event, await self.ticket_types.list_by_event(event_id)
+
+    async def set_prices(
+        self,
+        caller: Identity,
+        event_id: str,
+        type_id: str,
+        requests: Sequence[PriceRequest],
+        offline_quota: int,
+    ) -> tuple[Event, TicketType]:
+        """Replace a ticket type's door prices. Without any, the box office does not sell it.
+
+        Raises:
+            InvalidError: an amount or the order of the prices is invalid.
+        """
+
+        async def work() -> tuple[Event, TicketType]:
+            event = await lock_own_event(self.events, event_id, caller.user_id)
+            ticket_type = await self.ticket_types.get(type_id)
+            if ticket_type is None or ticket_type.event_id != event_id:
+                raise NotFoundError("no such ticket type")
+            door_prices = [
+                DoorPrice(
+                    price=money.minor("prices", request.amount, ticket_type.currency),
+                    until_minutes=request.until_minutes,
+                )
+                for request in requests
+            ]
+            changed = replace(ticket_type, door_terms=prices.terms(door_prices, offline_quota))
+            await audit.record_team_action(
+                self.outbox, caller, "ticket-type.set-door-prices", type_id, ticket_type.name
+            )
+            return event, await self.ticket_type_writer.update(changed)
+
+        return await self.transaction(work)
+
+    async def list_shifts(self, caller: Identity, event_id: str, window: Window) -> Page[Shift]:
+        """Return a page of an event's shifts, oldest first."""
+        await self._event(caller, event_id)
+        return page_from_lookahead(await self.shifts.list_by_event(event_id, window), window)
+
+    async def list_entries(
+        self, caller: Identity, event_id: str, shift_id: str, window: Window
+    ) -> tuple[Shift, Page[Entry]]:
+        """Return a closed shift with a page of its entries, oldest first.
+
+        Raises:
+            ConflictError: the shift is open. The caller could be its cashier, who must count first.
+        """
+        await self._event(caller, event_id)
+        shift = await self._shift(event_id, shift_id)
+        if not shift.is_closed:
+            raise ConflictError("the entries are shown after the count", code="shift-open")
+        return shift, page_from_lookahead(await self.shifts.page_entries(shift, window), window)
+
+    async def close_shift(
+        self, caller: Identity, event_id: str, shift_id: str, counted: float
+    ) -> Shift:
+        """Close a shift with a count in major units. Repeating the count returns the shift.
+
+        Raises:
+            InvalidError: the amount is invalid.
+            ConflictError: the shift has another count.
+        """
+        await self._event(caller, event_id)
+
+        async def work() -> Shift:
+            shift = await self._shift(event_id, shift_id)
+            amount = money.minor("counted", counted, shift.currency)
+            if shift.count is not None:
+                if shift.count.counted != amount:
+                    raise ConflictError("the shift is already counted", code="shift-closed")
+                return shift
+            await audit.record_team_action(
+                self.outbox, caller, "shift.close", shift_id, event_id=event_id
+            )
+            return await self.shift_writer.append(shift, self._count_entry(shift, amount))
+
+        return await self.transaction(work)
+
+    def _count_entry(self, shift: Shift, amount: int) -> Entry:
+        entry_id = str(uuid.uuid4())
+        now = self.clock()
+        return Entry(
+            id=row_id(shift.event_id, entry_id),
+            entry_id=entry_id,
+            event_id=shift.event_id,
+            organization_id=shift.organization_id,
+            shift_id=shift.shift_id,
+            kind="close",
+            at=now,
+            received_at=now,
+            amount=amount,
+        )
+
+    async def _event(self, caller: Identity, event_id: str) -> Event:
+        event = await get_event(self.events, event_id, caller.user_id)
+        event.check_seller(caller.user_id)
+        return event
+
+    async def _shift(self, event_id: str, shift_id: str) -> Shift:
+        shift = await self.shifts.get(event_id, shift_id)
+        if shift is None:
+            raise NotFoundError("no such shift")
+        return shift

@@ -1,0 +1,184 @@
+"""Applies the payments that a cashier takes: ticket sales and the balances of tables."""
+
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from msgspec.structs import replace
+
+from services.contracts.errors import ConflictError, NotFoundError
+from services.kit.storage.ports import Restrictions
+from services.ticketing.box_office.domain import prices, sales
+from services.ticketing.box_office.domain.entries import Entry, EntryConflict
+from services.ticketing.box_office.storage import MongoShifts
+from services.ticketing.core.application.order_writer import OrderWriter
+from services.ticketing.core.application.ports import Allotments, Events, Orders, TicketTypes
+from services.ticketing.core.application.stock import WriteRejectedError
+from services.ticketing.core.domain import table_bookings
+from services.ticketing.core.domain.check_ins import is_premature
+from services.ticketing.core.domain.events import Event
+from services.ticketing.core.domain.orders import Order
+from services.ticketing.core.domain.stock import device_owner, sold_out_error
+from services.ticketing.core.domain.ticket_types import TicketType
+from services.ticketing.door.application.ports import ScanLog
+from services.ticketing.door.application.sessions import DeviceSession
+
+
+@dataclass(frozen=True, kw_only=True)
+class TicketSales:
+    """Turns a sale into an order whose guests are inside, in the caller's transaction."""
+
+    events: Events
+    ticket_types: TicketTypes
+    allotments: Allotments
+    orders: Orders
+    order_writer: OrderWriter
+    scan_log: ScanLog
+    restrictions: Restrictions
+
+    async def sell(self, session: DeviceSession, entry: Entry) -> Entry:
+        """Apply a sale for which the cashier has not taken the money yet.
+
+        Raises:
+            ConflictError: the type is not on sale, has another price, or is sold out.
+        """
+        event = await self._lock_event(entry)
+        types = _types_by_id(session)
+        problem = self._problem(session, event, entry)
+        if problem == "wrong-price":
+            message = "lines: the door price has changed"
+            raise ConflictError(message, code="price-changed", field="lines")
+        if problem is not None:
+            message = "lines: the box office does not sell these tickets now"
+            raise ConflictError(message, code="not-on-sale", field="lines")
+        order, scans = sales.admitted(
+            sales.new_order(entry, types, event), entry, session.device.gate_id
+        )
+        if await self.order_writer.try_write(None, order) is None:
+            raise sold_out_error()
+        for scan in scans:
+            await self.scan_log.insert(scan)
+        return replace(entry, order_id=order.id)
+
+    async def record(self, session: DeviceSession, entry: Entry) -> Entry:
+        """Apply a sale that has happened. What `sell` would have rejected is a conflict."""
+        event = await self._lock_event(entry)
+        types = _types_by_id(session)
+        problem = self._problem(session, event, entry)
+        if problem == "unknown-type":
+            return replace(entry, conflict=problem)
+        if not entry.is_online and await self._exceeds_allotment(session, entry):
+            problem = problem or "over-allotment"
+        order = sales.new_order(entry, types, event)
+        if not is_premature(event, entry.at):
+            order, scans = sales.admitted(order, entry, session.device.gate_id)
+            for scan in scans:
+                await self.scan_log.insert(scan)
+        if await self.order_writer.try_write(None, order) is None:
+            problem = problem if problem == "not-on-sale" else "over-capacity"
+            if await self.order_writer.try_write(None, sales.oversold(order)) is None:
+                raise WriteRejectedError(f"the door sale {entry.id} was rejected")
+        if event.status == "CANCELLED" or event.refunded_at is not None:
+            # The job that revokes the event's tickets may have finished before this upload.
+            type_ids = {line.type_id for line in entry.lines}
+            await self.ticket_types.schedule_refunds(type_ids, "REFUNDED")
+        return replace(entry.with_conflict(problem), order_id=order.id)
+
+    async def void(self, void: Entry) -> None:
+        """Return the tickets of a sale to the stock, and remove its guests from the headcount."""
+        order = await self.orders.get(void.order_id) if void.order_id else None
+        if order is None:
+            return
+        await self.order_writer.write(order, sales.voided(order))
+        for ticket in order.tickets:
+            await self.scan_log.void(ticket.id)
+
+    async def _lock_event(self, entry: Entry) -> Event:
+        # The lock conflicts with a concurrent cancellation.
+        return await self.events.lock(entry.event_id) or Event(status="CANCELLED")
+
+    def _problem(self, session: DeviceSession, event: Event, entry: Entry) -> EntryConflict | None:
+        types = _types_by_id(session)
+        if any(line.type_id not in types for line in entry.lines):
+            return "unknown-type"
+        is_stopped = self.restrictions.active.stops_sales(entry.event_id, event.creator_id)
+        if prices.closed_reason(event, session.rules, entry.at, is_stopped=is_stopped):
+            return "not-on-sale"
+        for line in entry.lines:
+            acceptable = prices.acceptable_prices(types[line.type_id], event, entry.at)
+            if not acceptable:
+                return "not-on-sale"
+            if entry.tender != "free" and line.unit_price not in acceptable:
+                return "wrong-price"
+        return None
+
+    async def _exceeds_allotment(self, session: DeviceSession, entry: Entry) -> bool:
+        missing: Counter[str] = Counter()
+        for line in entry.lines:
+            missing[line.type_id] += line.quantity
+        owner_id = device_owner(session.device.id)
+        for allotment in await self.allotments.list_by_owners([owner_id], list(missing)):
+            missing[allotment.type_id] -= allotment.remaining
+        return bool(+missing)
+
+
+def _types_by_id(session: DeviceSession) -> Mapping[str, TicketType]:
+    return {ticket_type.id: ticket_type for ticket_type in session.ticket_types}
+
+
+@dataclass(frozen=True, kw_only=True)
+class TableBalances:
+    """Marks the balance of a table as paid, at most once, in the caller's transaction."""
+
+    orders: Orders
+    order_writer: OrderWriter
+    shifts: MongoShifts
+
+    async def take(self, entry: Entry) -> Entry:
+        """Apply a balance for which the cashier has not taken the money yet.
+
+        Raises:
+            NotFoundError: the event has no such booking.
+            ConflictError: the balance is paid, or is another amount.
+        """
+        recorded = await self.record(entry)
+        if recorded.conflict == "unknown-booking":
+            raise NotFoundError("orderId: no such table booking")
+        if recorded.conflict == "already-paid":
+            message = "orderId: the balance is already paid"
+            raise ConflictError(message, code="already-paid", field="orderId")
+        if recorded.conflict is not None:
+            message = "amount: the balance has changed"
+            raise ConflictError(message, code="price-changed", field="amount")
+        return recorded
+
+    async def record(self, entry: Entry) -> Entry:
+        """Apply a balance that was paid. What `take` would have rejected is a conflict."""
+        order = await self.orders.get(entry.order_id or "")
+        is_booking = order and order.event_id == entry.event_id and order.status == "COMPLETED"
+        if order is None or not is_booking or not table_bookings.holds_table(order):
+            return replace(entry, conflict="unknown-booking", order_id=None)
+        due = table_bookings.balance_due(order)
+        if not due:
+            # This conflicts with a concurrent void of the first payment, which must see this one.
+            await self._write(order, order)
+            return replace(entry, conflict="already-paid")
+        await self._write(order, table_bookings.with_balance_paid(order, entry.id, entry.amount))
+        return entry if entry.amount == due else entry.with_conflict("wrong-price")
+
+    async def void(self, void: Entry) -> None:
+        """Make a balance due again, unless it was paid twice. Store the void's decision first."""
+        order = await self.orders.get(void.order_id) if void.order_id else None
+        if order is None:
+            return
+        entries = await self.shifts.list_by_order(order.id)
+        voided_ids = {item.target_id for item in entries if item.void_state == "approved"}
+        changed = table_bookings.without_balance_payment(order)
+        for item in entries:
+            if item.kind == "balance" and item.entry_id not in voided_ids:
+                changed = table_bookings.with_balance_paid(order, item.id, item.amount)
+                break
+        await self._write(order, changed)
+
+    async def _write(self, order: Order, changed: Order) -> None:
+        await self.order_writer.write(order, replace(changed, version=order.version + 1))

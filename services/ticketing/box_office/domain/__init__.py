@@ -1,0 +1,1 @@
+"""Types and business rules of the `box_office` package."""
