@@ -5,6 +5,7 @@ from services.kit.http.error_responses import status_object
 from services.ticketing.accounting import http as accounting
 from services.ticketing.admin import http as admin
 from services.ticketing.audience import http as audience
+from services.ticketing.box_office import http as box_office
 from services.ticketing.catalog import http as catalog
 from services.ticketing.checkout import http as checkout
 from services.ticketing.core import http as core
@@ -37,6 +38,7 @@ HTTP_LAYERS = (
     tickets,
     checkout,
     door,
+    box_office,
     accounting,
     reports,
     guest_checkout,

@@ -11,6 +11,7 @@ from services.ticketing.accounting import wiring as accounting_wiring
 from services.ticketing.admin import wiring as admin_wiring
 from services.ticketing.api import API
 from services.ticketing.audience import wiring as audience_wiring
+from services.ticketing.box_office import wiring as box_office_wiring
 from services.ticketing.catalog import wiring as catalog_wiring
 from services.ticketing.catalog.gateways.events_client import HttpEventsClient
 from services.ticketing.checkout import wiring as checkout_wiring
@@ -176,6 +177,9 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         opt_ins=audience.opt_ins,
     )
     door = door_wiring.build(core, order_writer=order_writer, keys=tickets.keys)
+    box_office = box_office_wiring.build(
+        core, order_writer=order_writer, ticket_type_writer=catalog.ticket_types.ticket_type_writer
+    )
     reports = reports_wiring.build(core)
     guest_list = guest_list_wiring.build(
         core,
@@ -262,6 +266,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         waiting_list.feature,
         transfers.feature,
         door.feature,
+        box_office.feature,
         guest_list.feature,
         guest_checkout.feature,
         audience.feature,

@@ -109,4 +109,6 @@ class DeviceAllotments:
         )
         remaining = prices.allotment_size(ticket_type, allotment.remaining)
         size = allotment.size + remaining - allotment.remaining
-        await self.stock.save_allotments((stored, replace(allotment, size=size, remaining=remaining)))
+        await self.stock.save_allotments(
+            (stored, replace(allotment, size=size, remaining=remaining))
+        )

@@ -62,7 +62,9 @@ class Voids:
         entries = await self.shifts.list_pending_voids(event_id)
         shifts = await self.shifts.list_by_event(event_id) if entries else ()
         by_id = {shift.shift_id: shift for shift in shifts}
-        return [PendingVoid(item, by_id[item.shift_id]) for item in entries if item.shift_id in by_id]
+        return [
+            PendingVoid(item, by_id[item.shift_id]) for item in entries if item.shift_id in by_id
+        ]
 
     async def decide(
         self, caller: Identity, event_id: str, void_id: str, *, is_approved: bool

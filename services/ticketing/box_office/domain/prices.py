@@ -28,7 +28,9 @@ def terms(prices: Sequence[DoorPrice], offline_quota: int) -> DoorTerms | None:
     Raises:
         InvalidError: the ends do not increase, or a price without an end is not the last one.
     """
-    ends = [MAX_MINUTES + 1 if item.until_minutes is None else item.until_minutes for item in prices]
+    ends = [
+        MAX_MINUTES + 1 if item.until_minutes is None else item.until_minutes for item in prices
+    ]
     if ends != sorted(set(ends)):
         message = "prices: expected each to end after the one before, and only the last without end"
         raise InvalidError(message, field="prices")

@@ -216,7 +216,9 @@ class ShiftEntryView(View, frozen=True, kw_only=True):
     decided_at: Annotated[Timestamp | None, about("When the void was decided.")] = None
     decided_by: Annotated[str | None, about("The name that the lead entered on a device.")] = None
     decider_id: Annotated[str | None, about("The user who decided, or added that device.")] = None
-    conflict: Annotated[EntryConflict | None, about("The rule that an uploaded entry broke.")] = None
+    conflict: Annotated[EntryConflict | None, about("The rule that an uploaded entry broke.")] = (
+        None
+    )
 
 
 class ShiftEntryPage(CursorPage[ShiftEntryView], frozen=True, kw_only=True):

@@ -21,10 +21,9 @@ from services.ticketing.door.application.device_audit import device_entry
 from services.ticketing.door.application.ports import ScanLog
 from services.ticketing.door.application.recorder import ScanRecorder, count_scan
 from services.ticketing.door.application.sessions import DeviceSession
-from services.ticketing.door.domain.devices import MAX_SCANS, UPLOAD_GRACE
+from services.ticketing.door.domain.devices import MAX_SCANS
 from services.ticketing.door.domain.projection import ticket_state
 from services.ticketing.door.domain.scans import (
-    ConflictKind,
     ListedConflict,
     Scan,
     ScanReport,
@@ -194,7 +193,7 @@ class ScanUploads:
         found = await self.codes.find(session, report.code, report.ticket_id)
         if isinstance(found, Found) and scan.action in {"in", "out"}:
             scan = replace(scan, ticket_id=found.ticket.id)
-        if problem := _device_problem(session, scan):
+        if problem := session.upload_problem(scan.at):
             scan = replace(scan, id=ids.revoked, problem=problem)
             return None if ids.revoked in logged else await self.recorder.record(scan)
         if first is not None:
@@ -281,16 +280,6 @@ def _new_scan(session: DeviceSession, report: ScanReport, at: datetime) -> Scan:
         without_code=report.action == "in" and report.code is None,
         count=report.count if report.action == "walk-in" else 0,
     )
-
-
-def _device_problem(session: DeviceSession, scan: Scan) -> ConflictKind | None:
-    """Return why the device's upload must not change anything, or None if it may."""
-    if session.status == "revoked":
-        return "revoked-device"
-    # The device chooses the scan's time, so the time of receipt needs a limit too.
-    latest = max(scan.at, scan.received_at - UPLOAD_GRACE)
-    is_late = session.status == "expired" and to_millis(latest) >= session.expires_at
-    return "expired-device" if is_late else None
 
 
 def _judge(rules: Rules, event: Event, scan: Scan, found: Found) -> Verdict:

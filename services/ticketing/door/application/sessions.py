@@ -5,6 +5,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
+from typing import Literal
 
 import msgspec
 
@@ -21,8 +22,9 @@ from services.ticketing.core.domain.secrets import secret_digest
 from services.ticketing.core.domain.ticket_types import TicketType
 from services.ticketing.door.application.device_audit import device_entry
 from services.ticketing.door.application.ports import SettingsStore
-from services.ticketing.door.domain.devices import Device, DeviceStatus
+from services.ticketing.door.domain.devices import UPLOAD_GRACE, Device, DeviceStatus
 from services.ticketing.door.domain.projection import REVOCATIONS
+from services.ticketing.door.domain.settings import to_millis
 from services.ticketing.door.domain.verdicts import Rules
 from services.ticketing.door.storage.devices import MongoDevices
 from services.ticketing.tickets.application import Keys
@@ -61,6 +63,15 @@ class DeviceSession(msgspec.Struct, frozen=True, kw_only=True):
             raise UnauthenticatedError("this device was revoked", code="device-revoked")
         if self.status != "active":
             raise UnauthenticatedError("the event of this device is over", code="device-expired")
+
+    def upload_problem(self, at: datetime) -> Literal["revoked-device", "expired-device"] | None:
+        """Return why an upload about this time must not change a ticket, or None if it may."""
+        if self.status == "revoked":
+            return "revoked-device"
+        # The device chooses the time, so the time of receipt needs a limit too.
+        latest = max(at, self.now - UPLOAD_GRACE)
+        is_late = self.status == "expired" and to_millis(latest) >= self.expires_at
+        return "expired-device" if is_late else None
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -53,6 +53,7 @@ class Scan(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defau
         undoes: the IDs of the scans that an undo cancels.
         count: the number of walk-ins.
         without_code: whether the ticket was identified by its ID or its attendee's name.
+        is_sale: whether the row is the admission of a box office sale, which scans nothing.
         problem: why the server disagreed with an accepted scan when it arrived.
         affects_state: whether the scan is an input of `fold`.
     """
@@ -77,6 +78,7 @@ class Scan(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defau
     undoes: tuple[str, ...] = ()
     count: int = 0
     without_code: bool = False
+    is_sale: bool = False
     problem: ConflictKind | None = None
     affects_state: bool = False
     effect: Effect = Effect()
@@ -117,12 +119,17 @@ class ScanReport(msgspec.Struct, frozen=True, kw_only=True):
 
     def corrected_time(self, now: datetime, current_offset: int) -> datetime:
         """Return the first plausible time: by the scan's offset, the current offset, or `now`."""
-        earliest = to_millis(now - MAX_SCAN_AGE)
-        latest = to_millis(now + CLOCK_TOLERANCE)
-        for offset in (self.clock_offset, current_offset):
-            if earliest <= self.device_time + offset <= latest:
-                return min(from_millis(self.device_time + offset), now)
-        return now
+        return corrected_time(self.device_time, (self.clock_offset, current_offset), now)
+
+
+def corrected_time(device_time: int, offsets: Sequence[int], now: datetime) -> datetime:
+    """Return a device's time with the first clock offset that makes it plausible, or `now`."""
+    earliest = to_millis(now - MAX_SCAN_AGE)
+    latest = to_millis(now + CLOCK_TOLERANCE)
+    for offset in offsets:
+        if earliest <= device_time + offset <= latest:
+            return min(from_millis(device_time + offset), now)
+    return now
 
 
 class RowIds(msgspec.Struct, frozen=True):

@@ -34,12 +34,14 @@ VOID: Document = {
     "$unset": dict.fromkeys(["affectsState", *(f"effect.{name}" for name in COUNTS)], "")
 }
 HAS_WALK_INS: Document = {"effect.walkIns": {"$exists": True}}
+IS_SALE: Document = {"isSale": True}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel([("eventId", ASCENDING), *NEWEST]),
         IndexModel(["eventId", "at"], partialFilterExpression=HAS_CONFLICT),
         IndexModel(["eventId", "effect.walkIns"], partialFilterExpression=HAS_WALK_INS),
         IndexModel(["eventId", "overrideReason"], partialFilterExpression=IS_OVERRIDE),
+        IndexModel(["eventId", "isSale"], partialFilterExpression=IS_SALE),
         IndexModel(["ticketId", "affectsState"]),
         IndexModel("actorId", sparse=True),
         IndexModel("receivedAt", expireAfterSeconds=int(RETENTION.total_seconds())),
@@ -80,7 +82,10 @@ class MongoScanLog:
         await self._rows.update_many(query, VOID, session=mongo.session())
 
     async def lock_walk_ins(self, event_id: str) -> int:
-        """Return an event's walk-ins. Concurrent transactions that call this conflict."""
+        """Return an event's walk-ins, including the guests of the box office, who have no code.
+
+        Concurrent transactions that call this conflict.
+        """
         session = mongo.session()
         await self._settings.update_one({"_id": event_id}, mongo.LOCK, upsert=True, session=session)
         stages: list[Document] = [
@@ -88,7 +93,9 @@ class MongoScanLog:
             {"$group": {"_id": None, "count": {"$sum": "$effect.walkIns"}}},
         ]
         rows = await self._rows.aggregate(stages, session=session)
-        return sum([row["count"] async for row in rows])
+        admitted = {"eventId": event_id, **IS_SALE, "effect.entries": 1}
+        sold = await self._rows.count_documents(admitted, session=session)
+        return sold + sum([row["count"] async for row in rows])
 
     async def iter_by_member(self, user_id: str) -> AsyncIterator[Scan]:
         """Yield the scans that a team member made with their account."""
