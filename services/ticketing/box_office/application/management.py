@@ -53,9 +53,10 @@ class BoxOfficeManagement:
     async def list_prices(
         self, caller: Identity, event_id: str
     ) -> tuple[Event, Sequence[TicketType]]:
-        """Return an event with all its ticket types."""
+        """Return an event with its ticket types, except the zones of its tables."""
         event = await self._event(caller, event_id)
-        return event, await self.ticket_types.list_by_event(event_id)
+        types = await self.ticket_types.list_by_event(event_id)
+        return event, [ticket_type for ticket_type in types if ticket_type.zone is None]
 
     async def set_prices(
         self,
@@ -74,7 +75,7 @@ class BoxOfficeManagement:
         async def work() -> tuple[Event, TicketType]:
             event = await lock_own_event(self.events, event_id, caller.user_id)
             ticket_type = await self.ticket_types.get(type_id)
-            if ticket_type is None or ticket_type.event_id != event_id:
+            if ticket_type is None or ticket_type.event_id != event_id or ticket_type.zone:
                 raise NotFoundError("no such ticket type")
             door_prices = [
                 DoorPrice(

@@ -123,7 +123,9 @@ class TicketSales:
 
 
 def _types_by_id(session: DeviceSession) -> Mapping[str, TicketType]:
-    return {ticket_type.id: ticket_type for ticket_type in session.ticket_types}
+    return {
+        ticket_type.id: ticket_type for ticket_type in session.ticket_types if not ticket_type.zone
+    }
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -155,11 +157,10 @@ class TableBalances:
     async def record(self, entry: Entry) -> Entry:
         """Apply a balance that was paid. What `take` would have rejected is a conflict."""
         order = await self.orders.get(entry.order_id or "")
-        is_booking = order and order.event_id == entry.event_id and order.status == "COMPLETED"
-        if order is None or not is_booking or not table_bookings.holds_table(order):
+        if order is None or order.table is None or not _is_payable(order, entry):
             return replace(entry, conflict="unknown-booking", order_id=None)
-        due = table_bookings.balance_due(order)
-        if not due:
+        due = order.table.price - table_bookings.deposit(order)
+        if order.table.balance_entry_id is not None or not due:
             # This conflicts with a concurrent void of the first payment, which must see this one.
             await self._write(order, order)
             return replace(entry, conflict="already-paid")
@@ -182,3 +183,12 @@ class TableBalances:
 
     async def _write(self, order: Order, changed: Order) -> None:
         await self.order_writer.write(order, replace(changed, version=order.version + 1))
+
+
+def _is_payable(order: Order, balance: Entry) -> bool:
+    if order.event_id != balance.event_id or order.table is None:
+        return False
+    # The party has paid an offline device, so it came. The no-show job reinstates its booking.
+    if order.table.state == "no-show" and not balance.is_online:
+        return True
+    return order.status == "COMPLETED" and table_bookings.holds_table(order)

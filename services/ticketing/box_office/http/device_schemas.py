@@ -1,5 +1,6 @@
 """Bodies of the device routes. Times are in epoch milliseconds, and amounts in minor units."""
 
+from collections.abc import Sequence
 from typing import Annotated, Any, TypeVar
 
 import msgspec
@@ -290,21 +291,20 @@ class BoxOfficeState(View, frozen=True, kw_only=True):
 def state_view(session: DeviceSession, state: DeviceState) -> BoxOfficeState:
     """Convert a device's state to its response."""
     currency = currency_of(session.ticket_types)
-    shift = state.shift
-    own_shift = shift and BoxOfficeOwnShift(
-        id=shift.shift_id,
-        voids=[_void_view(void, shift) for void in state.voids],
-        result=_result_view(shift),
-    )
     return BoxOfficeState(
         currency=currency,
         currency_digits=DIGITS[currency],
         closed_reason=state.closed_reason,
         offers=[_offer_view(session, offer) for offer in state.offers],
-        shift=own_shift,
+        shift=_own_shift_view(state.shift, state.voids) if state.shift else None,
         pending_voids=[_void_view(*pending) for pending in state.decidable_voids],
         server_time=to_millis(session.now),
     )
+
+
+def _own_shift_view(shift: Shift, voids: Sequence[Entry]) -> BoxOfficeOwnShift:
+    views = [_void_view(void, shift) for void in voids]
+    return BoxOfficeOwnShift(id=shift.shift_id, voids=views, result=_result_view(shift))
 
 
 def _offer_view(session: DeviceSession, offer: Offer) -> BoxOfficeOffer:

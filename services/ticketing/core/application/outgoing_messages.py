@@ -53,10 +53,8 @@ def order_changed(
     """
     if after.is_cart:
         return []
-    if after.guest is not None:
-        return _guest_order_changed(before, after) if after.guest.email else []
     if after.is_issued_by_organizer:
-        return []
+        return _guest_order_changed(before, after) if after.guest and after.guest.email else []
     ids: dict[str, Any] = {
         "order_id": after.id,
         "order_number": after.number,

@@ -39,5 +39,5 @@ def attribute(source: str | None, campaign_id: str | None, *, has_promoter: bool
 
 
 def source_of(order: Order) -> str:
-    """Return the source that reports show for an order. Unless it is online, that is its channel."""
+    """Return the source that reports show for an order. It is the channel if that is not online."""
     return channel_of(order) if order.is_issued_by_organizer else order.source or UNKNOWN

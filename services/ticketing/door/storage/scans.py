@@ -95,7 +95,7 @@ class MongoScanLog:
         rows = await self._rows.aggregate(stages, session=session)
         admitted = {"eventId": event_id, **IS_SALE, "effect.entries": 1}
         sold = await self._rows.count_documents(admitted, session=session)
-        return sold + sum([row["count"] async for row in rows])
+        return sold + sum([int(row["count"]) async for row in rows])
 
     async def iter_by_member(self, user_id: str) -> AsyncIterator[Scan]:
         """Yield the scans that a team member made with their account."""
