@@ -41,7 +41,7 @@ class BoxOfficeController(Controller):
         return schemas.DoorPricesList([schemas.prices_view(event, item) for item in types])
 
     @put(
-        "/prices/{ticket_type_id:str}",
+        "/prices/{type_id:str}",
         opt=team_permission(Permission.EDIT_EVENTS),
         responses=documented(404),
         summary="Set door prices",
@@ -50,7 +50,7 @@ class BoxOfficeController(Controller):
     async def set_prices(
         self,
         event_id: FromPath[str],
-        ticket_type_id: FromPath[str],
+        type_id: FromPath[str],
         data: JSONBody[schemas.DoorPricesInput],
         caller: Caller,
         box_office: BoxOffice,
@@ -58,7 +58,7 @@ class BoxOfficeController(Controller):
         """Replace a ticket type's door prices. Devices apply them at their next sync."""
         requests = [PriceRequest(price.amount, price.until_minutes) for price in data.prices]
         event, ticket_type = await box_office.management.set_prices(
-            caller, event_id, ticket_type_id, requests, data.offline_quota
+            caller, event_id, type_id, requests, data.offline_quota
         )
         return schemas.prices_view(event, ticket_type)
 
