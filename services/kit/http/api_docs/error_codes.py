@@ -78,6 +78,7 @@ MEANINGS: Final = {
     "already-paid": "The balance of the table has been paid.",
     "already-resold": "The next buyer has paid for the listed ticket.",
     "already-waiting": "The user is on this waiting list with another quantity.",
+    "add-on-unavailable": "An add-on is sold out, or is not offered with the ticket type.",
     "amount-changed": "The refund differs from the expected one. Request a new quote.",
     "amounts-changed": "The debts, refunds or payouts have changed since they were reviewed.",
     "below-taken": "The new limit is below the number of tickets that are already taken.",
