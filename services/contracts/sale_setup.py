@@ -36,6 +36,7 @@ Setting = Literal[
     "refund-policy",
     "transfer-policy",
     "resale-policy",
+    "questions",
     "door",
 ]
 # `kept` means that the night has its own value. `blocked` means that the night's orders, waiting

@@ -5,6 +5,7 @@ from services.kit.http.error_responses import status_object
 from services.ticketing.accounting import http as accounting
 from services.ticketing.admin import http as admin
 from services.ticketing.audience import http as audience
+from services.ticketing.barred_list import http as barred_list
 from services.ticketing.box_office import http as box_office
 from services.ticketing.catalog import http as catalog
 from services.ticketing.checkout import http as checkout
@@ -20,6 +21,7 @@ from services.ticketing.order_management import http as order_management
 from services.ticketing.payments import http as payments
 from services.ticketing.promo_codes import http as promo_codes
 from services.ticketing.promoters import http as promoters
+from services.ticketing.questions import http as questions
 from services.ticketing.refunds import http as refunds
 from services.ticketing.reports import http as reports
 from services.ticketing.sale_alerts import http as sale_alerts
@@ -53,6 +55,8 @@ HTTP_LAYERS = (
     leftovers,
     audience,
     sale_alerts,
+    questions,
+    barred_list,
     admin,
     disputes,
 )

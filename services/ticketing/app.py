@@ -11,6 +11,7 @@ from services.ticketing.accounting import wiring as accounting_wiring
 from services.ticketing.admin import wiring as admin_wiring
 from services.ticketing.api import API
 from services.ticketing.audience import wiring as audience_wiring
+from services.ticketing.barred_list import wiring as barred_list_wiring
 from services.ticketing.box_office import wiring as box_office_wiring
 from services.ticketing.catalog import wiring as catalog_wiring
 from services.ticketing.catalog.gateways.events_client import HttpEventsClient
@@ -31,6 +32,7 @@ from services.ticketing.payments import wiring as payments_wiring
 from services.ticketing.personal_data import UserData
 from services.ticketing.promo_codes import wiring as promo_codes_wiring
 from services.ticketing.promoters import wiring as promoters_wiring
+from services.ticketing.questions import wiring as questions_wiring
 from services.ticketing.refunds import wiring as refunds_wiring
 from services.ticketing.reports import wiring as reports_wiring
 from services.ticketing.sale_alerts import wiring as sale_alerts_wiring
@@ -160,8 +162,10 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
     )
     guest_key = guest_checkout_wiring.build_key(core)
     audience = audience_wiring.build(core, secrets=guest_key.secrets, sellers=accounting.sellers)
+    barred_list = barred_list_wiring.build(core)
     checkout = checkout_wiring.build(
         core,
+        bars=barred_list.checks,
         order_writer=order_writer,
         provider=provider,
         payment_sessions=payments.sessions,
@@ -176,7 +180,9 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         secrets=guest_key.secrets,
         opt_ins=audience.opt_ins,
     )
-    door = door_wiring.build(core, order_writer=order_writer, keys=tickets.keys)
+    door = door_wiring.build(
+        core, order_writer=order_writer, keys=tickets.keys, bars=barred_list.checks
+    )
     box_office = box_office_wiring.build(
         core, order_writer=order_writer, ticket_type_writer=catalog.ticket_types.ticket_type_writer
     )
@@ -190,6 +196,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
     )
     transfers = transfers_wiring.build(
         core,
+        bars=barred_list.checks,
         order_writer=order_writer,
         revoked_codes=tickets.revoked_codes,
         guest_ids=guest_key.secrets,
@@ -197,6 +204,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
     waiting_list = waiting_list_wiring.build(
         core,
         tracking,
+        bars=barred_list.checks,
         order_writer=order_writer,
         seller_approvals=accounting.verifications,
         guest_ids=guest_key.secrets,
@@ -207,7 +215,8 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         order_writer=order_writer,
         revoked_codes=tickets.revoked_codes,
         payments=payments.use_cases,
-        holdings=[transfers.holdings, waiting_list.holdings],
+        holdings=[transfers.holdings, waiting_list.holdings, barred_list.holdings],
+        bars=barred_list.checks,
         audience=audience.guests,
     )
     order_management = order_management_wiring.build(
@@ -251,6 +260,9 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         promoters=promoters.use_cases,
     )
     tables = tables_wiring.build(core, order_writer=order_writer, ticket_types=catalog.ticket_types)
+    questions = questions_wiring.build(
+        core, order_writer=order_writer, ticket_types=catalog.ticket_types
+    )
     # Restore hooks and erasures run in this order. Ticket codes are revoked before transfers are
     # repeated, and the seller is erased last.
     merged = merge(
@@ -270,6 +282,8 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         guest_list.feature,
         guest_checkout.feature,
         audience.feature,
+        questions.feature,
+        barred_list.feature,
         sale_alerts_wiring.build(core, secrets=guest_key.secrets),
         promoters.feature,
         tables.feature,

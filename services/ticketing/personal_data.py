@@ -17,7 +17,7 @@ from services.ticketing.core.application.add_on_export import exported_add_ons
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
 from services.ticketing.core.application.table_export import exported_table
-from services.ticketing.core.domain import holders
+from services.ticketing.core.domain import answers, holders
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.money import major
 from services.ticketing.core.domain.orders import refunded
@@ -101,6 +101,7 @@ class UserData:
                         "listedAt": ticket.listed_at and instant_text(ticket.listed_at),
                         "resoldAt": ticket.resold_at and instant_text(ticket.resold_at),
                         "reissuedAt": [instant_text(at) for at in ticket.reissued_at],
+                        **answers.exported(answers.of_ticket(ticket), ticket.confirmed_age),
                     }
                     for ticket in holders.as_seen_by_payer(order).tickets
                 ]
@@ -113,6 +114,7 @@ class UserData:
                     "source": order.source,
                     "campaignId": order.campaign_id,
                     "table": exported_table(order),
+                    **answers.exported(answers.of_order(order)),
                 }
                 payment = {
                     "currency": order.currency,

@@ -136,6 +136,7 @@ class Context(UseCases):
             check_in=self.account_check_in(door_settings, ScanLog(self.database)),
             keys=Keys(),
             short_code_lookup=AsyncMock(),
+            bars=self.bars,
             door_access=DoorAccess(
                 delegations=Delegations(
                     memberships=NoMemberships(), restrictions=self.restrictions

@@ -14,6 +14,7 @@ from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
 from services.ticketing.core.domain import holders
+from services.ticketing.core.domain.bars import BarredTicket
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.money import PriceRange
 from services.ticketing.core.domain.orders import (
@@ -26,6 +27,7 @@ from services.ticketing.core.domain.orders import (
     TicketStatus,
     WebhookEvent,
 )
+from services.ticketing.core.domain.questions import Question
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.stock import Allotment, StockChange
 from services.ticketing.core.domain.table_bookings import holds_table
@@ -58,6 +60,9 @@ class Events(Replica[Event]):
 
     async def set_blocks_resale(self, event_id: str, *, blocks_resale: bool) -> None:
         self.change(event_id, blocks_resale=blocks_resale)
+
+    async def set_questions(self, event_id: str, questions: Sequence[Question]) -> None:
+        self.change(event_id, questions=tuple(questions))
 
     async def set_refund_policy(self, event_id: str, policy: RefundPolicy) -> None:
         self.change(event_id, refund_policy=policy)
@@ -592,6 +597,17 @@ class Printer:
 class ReturnUrls:
     def sanitize(self, url: str) -> str:
         return url
+
+
+class NoBars:
+    async def covers(self, *_: object) -> bool:
+        return False
+
+    async def covers_holder(self, *_: object) -> bool:
+        return False
+
+    async def list_tickets(self, *_: object) -> Sequence[BarredTicket]:
+        return []
 
 
 class EventsClient:

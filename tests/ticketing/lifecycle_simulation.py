@@ -10,6 +10,7 @@ from services.ticketing.core.domain.refund_policies import Tier
 from services.ticketing.door.application.admissions import UnsignedTicket
 from services.ticketing.door.domain.settings import DoorSettings
 from services.ticketing.door.domain.verdicts import Reentry
+from services.ticketing.transfers.application.transfers import Attendee
 from ticketing.money_audit import audit
 from ticketing.money_harness import EVENT_LENGTH, Platform, as_user
 from ticketing.money_simulation import POLICY, SELLERS, SETTINGS, Listing, Sale
@@ -210,7 +211,9 @@ class LifecycleSimulation(SellingSimulation):
         friend = f"friend-{self.platform.next_number()}"
         pod = self.platform.pod
         offer = await pod.ticket_transfers.use_cases.offer(as_user(sale.order.buyer_id), ticket_id)
-        await pod.ticket_transfers.use_cases.accept(as_user(friend), offer.token or "", "Bea")
+        await pod.ticket_transfers.use_cases.accept(
+            as_user(friend), offer.token or "", Attendee("Bea")
+        )
         set_policy = partial(
             pod.sale_settings.set_transfer_policy, as_user(listing.seller), listing.id
         )

@@ -39,6 +39,7 @@ from services.ticketing.accounting.domain.settlements import Settlement
 from services.ticketing.accounting.storage.journal import MongoJournal
 from services.ticketing.accounting.storage.reconciliation import MongoMatches
 from services.ticketing.admin import wiring as admin_wiring
+from services.ticketing.barred_list import wiring as barred_list_wiring
 from services.ticketing.catalog.application.ticket_types import Terms
 from services.ticketing.checkout.domain import Item, Purchase
 from services.ticketing.core.domain.events import Event
@@ -190,10 +191,13 @@ class Pod(UseCases):
             door_wiring.build_event_follower(core),
             guest_list_wiring.build_event_follower(core),
         ]
+        self.barred_list = barred_list_wiring.build(core)
+        self.bars = self.barred_list.checks
         self.wire_sales(provider)
         self.waiting_list = waiting_list_wiring.build(
             core,
             self.tracking,
+            bars=self.bars,
             order_writer=self.order_writer,
             seller_approvals=accounting.verifications,
             guest_ids=GuestSecrets(lambda: "guest key"),
@@ -201,6 +205,7 @@ class Pod(UseCases):
         self.revoked_codes = RevokedTicketCodes(database, TicketKeys(database))
         self.ticket_transfers = transfers_wiring.build(
             core,
+            bars=self.bars,
             order_writer=self.order_writer,
             revoked_codes=self.revoked_codes,
             guest_ids=GuestSecrets(lambda: "guest key"),
@@ -214,6 +219,7 @@ class Pod(UseCases):
             ticket_types=core.ticket_types,
             orders=core.orders,
             order_writer=self.order_writer,
+            bars=self.bars,
             revoke_code=self.revoked_codes.add,
             revoked_links=revoked_links,
             revoked_addresses=revocations.Revocations(database, "guest buyer address"),

@@ -9,7 +9,7 @@ from datetime import timedelta
 from typing import Any
 from urllib.parse import urlsplit
 
-from client import seller_details
+from client import eventually, seller_details
 from scene import Call, RouteCase, Scene, json_request, request
 from services.kit.runtime.clock import instant_text, utc_now
 from teams.steps import verify_email
@@ -841,6 +841,53 @@ async def _unsubscribe_link(scene: Scene, _: RouteCase) -> Call:
     body = {"contactIds": [await _new_contact(scene)]}
     response = await scene.client.ticketing("POST", path, json=body, headers=scene.auths["service"])
     return Call(urlsplit(response.json()[0]["unsubscribeUrl"]).path)
+
+
+@request("ticketing GET /events/{event_id}/questions")
+@request("ticketing GET /events/{event_id}/checkout-questions")
+@request("ticketing GET /events/{event_id}/barred-tickets")
+async def _read_questions_or_warnings(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene, route_case.case)
+    return Call(route_case.path.format(event_id=event_id))
+
+
+@request("ticketing PUT /events/{event_id}/questions")
+async def _set_questions(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene)
+    question = {"label": "Who invited you?", "kind": "text", "scope": "order"}
+    return Call(route_case.path.format(event_id=event_id), {"json": {"questions": [question]}})
+
+
+async def _bar(scene: Scene) -> dict[str, Any]:
+    """Return an entry for an account that makes no requests. Addresses have an hourly limit."""
+    if "barred" not in scene.cached_ids:
+        scene.cached_ids["barred"] = (await scene.client.register()).username
+    body = {
+        "name": "Max",
+        "username": scene.cached_ids["barred"],
+        "expiresAt": instant_text(utc_now() + timedelta(days=30)),
+    }
+    path = f"/organizations/{scene.owner.id}/bars"
+
+    async def is_replicated() -> Any:
+        response = await scene.client.ticketing("POST", path, json=body, headers=scene.owner.auth)
+        return response.json() if response.is_success else None
+
+    scene.cached_ids["bar"] = (await eventually(is_replicated))["id"]
+    return body
+
+
+@request("ticketing POST /organizations/{organization_id}/bars")
+async def _new_bar(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path.format(organization_id=scene.owner.id), {"json": await _bar(scene)})
+
+
+@request("ticketing GET /organizations/{organization_id}/bars")
+@request("ticketing DELETE /organizations/{organization_id}/bars/{bar_id}")
+async def _stored_bar(scene: Scene, route_case: RouteCase) -> Call:
+    await _bar(scene)
+    ids = {"organization_id": scene.owner.id, "bar_id": scene.cached_ids["bar"]}
+    return Call(route_case.path.format(**ids))
 
 
 @request("ticketing PUT /events/{event_id}/sale-alert")

@@ -22,7 +22,7 @@ from services.ticketing.core.domain.scopes import Scope, Standing
 from services.ticketing.guest_list.domain import Invitation
 from services.ticketing.promo_codes.application.management import CodeTerms
 from services.ticketing.promo_codes.domain import Reservation, Rules
-from services.ticketing.transfers.application.transfers import TransferDetails
+from services.ticketing.transfers.application.transfers import Attendee, TransferDetails
 from ticketing import money_simulation
 from ticketing.money_harness import Platform, Pod, as_user, drain
 from ticketing.money_simulation import Listing, Sale, Simulation
@@ -553,7 +553,9 @@ class SellingSimulation(Simulation):
     async def accept_transfer(self) -> bool:
         token = (await self._pick_transfer()).token or ""
         friend = as_user(f"friend-{self.platform.next_number()}")
-        await self._send(lambda pod: pod.ticket_transfers.use_cases.accept(friend, token, "Bea"))
+        await self._send(
+            lambda pod: pod.ticket_transfers.use_cases.accept(friend, token, Attendee("Bea"))
+        )
         return True
 
     async def withdraw_transfer(self) -> bool:

@@ -40,7 +40,9 @@ class Entrance:
             entry_rules=door_wiring.build_entry_rules(pod.core),
         )
         await tickets.keys.prepare()
-        door = door_wiring.build(pod.core, order_writer=pod.order_writer, keys=tickets.keys)
+        door = door_wiring.build(
+            pod.core, order_writer=pod.order_writer, keys=tickets.keys, bars=pod.bars
+        )
         self.tickets = cast("TicketUseCases", tickets.feature.dependencies["tickets"])
         self.door = cast("DoorUseCases", door.feature.dependencies["door"])
         self.admissions = cast("AdmissionUseCases", door.feature.dependencies["admissions"])

@@ -26,6 +26,7 @@ from services.ticketing.checkout import wiring as checkout_wiring
 from services.ticketing.checkout.application.quotes import QuoteUseCases
 from services.ticketing.consistency import wiring as consistency_wiring
 from services.ticketing.core.application.ports import (
+    Bars,
     EventFollower,
     EventTransaction,
     SellerApprovals,
@@ -86,6 +87,7 @@ class UseCases:
     seller_approvals: SellerApprovals = Mock(is_verified=AsyncMock(return_value=False))
     settlements: SettlementSchedule = AsyncMock()
     refund_gate: RefundGate | None = None
+    bars: Bars = fakes.NoBars()
     event_followers: Sequence[EventFollower] = ()
 
     def __init__(self, core: Core) -> None:
@@ -155,6 +157,7 @@ class UseCases:
             return_urls=fakes.ReturnUrls(),
             code_lookup=self.promo_codes.lookup,
             code_uses=self.promo_codes.uses,
+            bars=self.bars,
             promoters=Mock(find_referral=AsyncMock(return_value=None)),
             ticket_type_use_cases=self.selling,
             seller_approvals=self.seller_approvals,

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
-from services.ticketing.core.domain import money, order_numbers, table_sales
+from services.ticketing.core.domain import answers, money, order_numbers, table_sales
 from services.ticketing.core.domain.add_on_sales import AddOnChoice
 from services.ticketing.core.domain.commissions import Referral
 from services.ticketing.core.domain.emails import email_address, valid_language
@@ -29,6 +29,7 @@ from services.ticketing.core.domain.orders import (
     Order,
     Ticket,
 )
+from services.ticketing.core.domain.questions import Reply
 from services.ticketing.core.domain.refs import parse_ref
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.sources import attribute
@@ -66,6 +67,8 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         mailbox_id: see `Order`.
         is_cart: whether the tickets are only held. There are no names and no URLs then.
         email: the address that a guest buyer has typed, but not confirmed.
+        account_email: the address of a buyer who has an account, for the barred list.
+        replies: the answers to the event's questions.
         cart_token: the token of the cart that holds the requested tickets.
         return_token: the value for `RETURN_TOKEN_PLACEHOLDER`.
     """
@@ -88,6 +91,9 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     mailbox_id: str | None = None
     is_cart: bool = False
     email: str | None = None
+    account_email: str = ""
+    replies: tuple[Reply, ...] = ()
+    confirmed_age: int | None = None
     cart_token: str | None = None
     return_token: str = ""
 
@@ -105,6 +111,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         )
         purchase = replace(purchase, language=None, ip_address=None, mailbox_id=None)
         purchase = replace(purchase, return_token="", source=None, campaign_id=None, referral=None)
+        purchase = replace(purchase, account_email="", confirmed_age=None)
         return hashlib.sha256(msgspec.json.encode(purchase)).hexdigest()
 
     def validated(self) -> "Purchase":
@@ -139,6 +146,12 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         has_promoter = referral is not None
         source, campaign_id = attribute(self.source, self.campaign_id, has_promoter=has_promoter)
         return replace(self, source=source, campaign_id=campaign_id, referral=referral)
+
+    def answered(self, order: Order, event: Event) -> Order:
+        """Return a copy of a new order with the checked answers, or raise `InvalidError`."""
+        if self.is_cart:
+            return order
+        return answers.answered_order(order, event, self.replies, self.confirmed_age)
 
     def check_availability(
         self, ticket_types: Mapping[str, TicketType], now: datetime, allotted: Mapping[str, int]

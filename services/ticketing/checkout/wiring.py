@@ -9,7 +9,7 @@ from services.ticketing.checkout.application.quotes import QuoteUseCases
 from services.ticketing.checkout.application.reservations import Reservations
 from services.ticketing.checkout.http import Dependencies
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import SellerApprovals
+from services.ticketing.core.application.ports import Bars, SellerApprovals
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.payments.application.ports import PaymentProvider, ReturnUrls
 from services.ticketing.payments.application.sessions import PaymentSessions
@@ -38,6 +38,7 @@ def build(  # noqa: PLR0913 - one named argument per dependency
     code_lookup: PromoCodeLookup,
     code_uses: PromoCodeUses,
     promoters: PromoterRefs,
+    bars: Bars,
     ticket_type_use_cases: TicketTypeUseCases,
     seller_approvals: SellerApprovals,
     entry_rules: EntryRulesSource,
@@ -59,6 +60,7 @@ def build(  # noqa: PLR0913 - one named argument per dependency
         code_lookup=code_lookup,
         code_uses=code_uses,
         promoters=promoters,
+        bars=bars,
         restrictions=core.restrictions,
         transaction=core.sales_commit,
         collects_payment=provider is not None,

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 
 from services.kit.storage.shared_key import SharedKey
 from services.ticketing.core.application.order_writer import OrderWriter
+from services.ticketing.core.application.ports import Bars
 from services.ticketing.core.storage.counters import MongoHourlyCounters
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.door.application.account_check_in import AccountCheckIn
@@ -58,7 +59,7 @@ def build_event_follower(core: Core) -> DoorFollower:
     )
 
 
-def build(core: Core, *, order_writer: OrderWriter, keys: Keys) -> Door:
+def build(core: Core, *, order_writer: OrderWriter, keys: Keys, bars: Bars) -> Door:
     """Build the use cases for check-in by devices and accounts, and for the live view."""
     settings = MongoDoorSettings(core.database)
     device_repository = MongoDevices(core.database)
@@ -97,7 +98,9 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys) -> Door:
             transaction=core.transaction,
             clock=core.clock,
         ),
-        sync=DeviceSync(devices=device_repository, feed=MongoFeed(core.database), epoch=epoch),
+        sync=DeviceSync(
+            devices=device_repository, feed=MongoFeed(core.database), epoch=epoch, bars=bars
+        ),
         codes=codes,
         online_scans=OnlineScans(
             devices=device_repository,
@@ -136,6 +139,7 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys) -> Door:
         orders=core.orders,
         settings=settings,
         check_in=check_in,
+        bars=bars,
         keys=keys,
         short_code_lookup=short_code_lookup,
         door_access=core.door_access,

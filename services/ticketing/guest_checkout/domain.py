@@ -165,7 +165,7 @@ def claimed(order: Order, user_id: str) -> Order:
 
 
 def anonymized(order: Order) -> Order:
-    """Return a copy of a guest buyer's order without the email address and the attendee names.
+    """Return a copy of a guest buyer's order without the address, the names and the answers.
 
     `mailbox_id` remains until the event has ended, or erasing would reset the buyer's limits.
     The name on a transferred ticket belongs to its holder.
@@ -174,8 +174,9 @@ def anonymized(order: Order) -> Order:
         order,
         user_id=DELETED_USER_ID,
         guest_buyer=GuestBuyer(),
+        answers=(),
         tickets=tuple(
-            ticket if ticket.holder_id else replace(ticket, attendee_name="")
+            ticket if ticket.holder_id else replace(ticket, attendee_name="", answers=())
             for ticket in order.tickets
         ),
         purchase_digest="",  # The digest is a hash of the address and the names.

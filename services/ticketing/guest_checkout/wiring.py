@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from services.kit.storage.revocations import Revocations
 from services.kit.storage.shared_key import SharedKey
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import GuestAudience, GuestHoldings
+from services.ticketing.core.application.ports import Bars, GuestAudience, GuestHoldings
 from services.ticketing.core.storage.counters import MongoHourlyCounters
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.guest_checkout.application.addresses import GuestAddresses
@@ -60,6 +60,7 @@ def build(
     payments: PaymentUseCases,
     holdings: Sequence[GuestHoldings],
     audience: GuestAudience,
+    bars: Bars,
 ) -> GuestCheckout:
     """Build the use cases that confirm addresses, and open, claim and erase guest orders."""
     guest_buyer_orders = MongoGuestBuyerOrders(core.database)
@@ -79,6 +80,7 @@ def build(
         ticket_types=core.ticket_types,
         orders=core.orders,
         order_writer=order_writer,
+        bars=bars,
         revoke_code=revoked_codes.add,
         revoked_links=revoked_links,
         revoked_addresses=Revocations(core.database, "guest buyer address"),

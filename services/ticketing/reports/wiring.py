@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 
+from services.ticketing.core.storage.answers import MongoAnswers
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.reports.application.orders import OrderLists
 from services.ticketing.reports.application.sales import SalesUseCases
@@ -36,6 +37,7 @@ def build(core: Core) -> Reports:
             ticket_types=core.ticket_types,
             orders=core.orders,
             sales_queries=sales_queries,
+            stored_answers=MongoAnswers(core.database),
             door_access=core.door_access,
             read_audit=core.read_audit,
         ),

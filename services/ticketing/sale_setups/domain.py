@@ -11,6 +11,7 @@ from services.contracts import texts
 from services.contracts.sale_setup import Setting
 from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.events import Event, start_time
+from services.ticketing.core.domain.questions import Question
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.ticket_types import DoorTerms, Phase, TicketType
 from services.ticketing.core.domain.zones import Zone
@@ -102,7 +103,7 @@ class DoorSetup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     @classmethod
     def of(cls, settings: DoorSettings, types: Sequence[TicketType]) -> "DoorSetup":
         """Return the setup of a door. Its gates name only the given ticket types."""
-        keys = {ticket_type.id: texts.folded(ticket_type.name) for ticket_type in types}
+        keys = type_keys(types)
         gates = tuple(
             GateSetup(id=gate.id, name=gate.name, type_keys=_translated(gate.type_ids, keys))
             for gate in settings.gates
@@ -124,6 +125,22 @@ class DoorSetup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         return DoorSetup.of(self.to_settings("", types).applicable_to(event), types)
 
 
+def with_type_names(
+    questions: Sequence[Question], names: Mapping[str, str]
+) -> tuple[Question, ...]:
+    """Replace the ticket types' IDs with their keys, or the reverse.
+
+    A question that is limited to ticket types outside `names` is left out.
+    """
+    renamed = (replace(item, type_ids=_translated(item.type_ids, names)) for item in questions)
+    return tuple(question for question in renamed if question.type_ids != ())
+
+
+def type_keys(types: Sequence[TicketType]) -> dict[str, str]:
+    """Return the `TypeSetup.key` of each ticket type, by ID."""
+    return {ticket_type.id: texts.folded(ticket_type.name) for ticket_type in types}
+
+
 def _translated(keys: Sequence[str] | None, values: Mapping[str, str]) -> tuple[str, ...] | None:
     return None if keys is None else tuple(values[key] for key in keys if key in values)
 
@@ -133,6 +150,7 @@ class SaleSetup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     Args:
         date: the start that the times belong to, as in `Event`.
+        questions: the checkout questions. Their `type_ids` are `TypeSetup.key` values.
     """
 
     date: str | None = None
@@ -143,6 +161,7 @@ class SaleSetup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     refund_policy: RefundPolicy = ()
     blocks_transfers: bool = False
     blocks_resale: bool = False
+    questions: tuple[Question, ...] = ()
     door: DoorSetup = DoorSetup()
 
     @classmethod
@@ -154,6 +173,7 @@ class SaleSetup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             date=event.date,
             time_zone=event.time_zone,
             types=tuple(map(TypeSetup.of, types)),
+            questions=with_type_names(event.questions, type_keys(types)),
             door=DoorSetup.of(door.applicable_to(event), types),
             **{name: getattr(event, name) for name in EVENT_SETTINGS},
         )

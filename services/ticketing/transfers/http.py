@@ -7,6 +7,7 @@ from litestar import Controller, delete, get, post
 from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, JSONBody
 from msgspec import Meta
+from msgspec.structs import replace
 
 from services.contracts.orders import HELD_TICKET_PDF_PATH
 from services.kit.http.api_docs.openapi import Parameters, described, documented
@@ -23,11 +24,20 @@ from services.kit.http.paging import cursor_window
 from services.kit.http.personal_data import check_service
 from services.kit.http.schemas import CursorPage, Input, NaiveTimestamp, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
+from services.ticketing.core.domain.questions import MAX_QUESTIONS, Reply
 from services.ticketing.core.http.documents import PDF
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, EXAMPLE_TICKET
 from services.ticketing.core.http.parameters import Number
+from services.ticketing.core.http.question_schemas import (
+    ANSWER_ERRORS,
+    AnswerInput,
+    ConfirmedAge,
+    QuestionView,
+    question_view,
+)
 from services.ticketing.tickets.http.routes import Tickets
 from services.ticketing.transfers.application.transfers import (
+    Attendee,
     Invitee,
     TransferDetails,
     TransferUseCases,
@@ -56,6 +66,17 @@ class TransferAcceptanceInput(TransferTokenInput, frozen=True, forbid_unknown_fi
 
     attendee_name: Annotated[str, about("Attendee name to print on the ticket.", "Ada Lovelace")]
     language: Annotated[str, about("Language of a guest buyer's emails.", "en")] = "en"
+    answers: Annotated[
+        tuple[AnswerInput, ...],
+        Meta(max_length=MAX_QUESTIONS),
+        about("The answers to the `questions` of `previewTicketTransfer`.", []),
+    ] = ()
+    confirmed_age: ConfirmedAge = None
+
+    def attendee(self) -> Attendee:
+        """Convert the request to the use cases' type."""
+        replies = [Reply(answer.question, answer.value) for answer in self.answers]
+        return Attendee(self.attendee_name, replies, self.confirmed_age)
 
 
 class TransferOfferInput(Input, frozen=True, forbid_unknown_fields=True):
@@ -110,6 +131,12 @@ class TransferPreviewView(View, frozen=True, kw_only=True):
     date: Annotated[NaiveTimestamp | None, about("Start in UTC, without an offset.")] = None
     time_zone: Annotated[str | None, about("IANA time zone of the venue.")] = None
     location_name: Annotated[str | None, about("Name of the venue.")] = None
+    minimum_age: Annotated[
+        int | None, about("Minimum age in years. Ask the recipient to confirm it.")
+    ] = None
+    questions: Annotated[
+        list[QuestionView] | None, about("The questions that the recipient must be asked.")
+    ] = None
 
 
 class TicketTransferController(Controller):
@@ -128,7 +155,7 @@ class TicketTransferController(Controller):
             404,
             503,
             codes={
-                403: ["email-not-verified"],
+                403: ["email-not-verified", "barred"],
                 409: [*OBSTACLES, "transfer-pending", "guest-checkout-unavailable"],
                 429: ["daily-limit"],
             },
@@ -200,7 +227,8 @@ class TicketTransferController(Controller):
         self, data: JSONBody[TransferTokenInput], transfers: Transfers
     ) -> TransferPreviewView:
         """Return the event, ticket type and sender of a link. This changes nothing."""
-        transfer, event, sender_name = await transfers.preview(data.token)
+        transfer, event, sender_name, questions = await transfers.preview(data.token)
+        views = [question_view(replace(question, type_ids=None)) for question in questions]
         return TransferPreviewView(
             status=transfer.status,
             expires_at=instant_text(transfer.expires_at),
@@ -211,6 +239,8 @@ class TicketTransferController(Controller):
             date=event.date,
             time_zone=event.time_zone or None,
             location_name=event.location_name or None,
+            minimum_age=event.minimum_age or None,
+            questions=views or None,
         )
 
     @post(
@@ -223,7 +253,8 @@ class TicketTransferController(Controller):
             404,
             503,
             codes={
-                403: ["email-not-verified"],
+                400: ANSWER_ERRORS,
+                403: ["email-not-verified", "barred"],
                 409: [*OBSTACLES, "transfer-closed", "own-transfer", "buyer-limit"],
             },
         ),
@@ -239,7 +270,7 @@ class TicketTransferController(Controller):
         Repeating the request as the same user succeeds and changes nothing. Without an account,
         authenticate with a guest token, or with the token from the email about this offer.
         """
-        details = await transfers.accept(caller, data.token, data.attendee_name, data.language)
+        details = await transfers.accept(caller, data.token, data.attendee(), data.language)
         return _view(details, caller.as_user())
 
 

@@ -137,9 +137,10 @@ class MongoReceivedTickets:
         """Anonymize received tickets up to the write limit, and return the number of orders."""
         query = await mongo.within_budget(self._orders, {"tickets.holderId": user_id})
         fields = {"tickets.$[held].holderId": DELETED_USER_ID, "tickets.$[held].attendeeName": ""}
+        removed = dict.fromkeys(["tickets.$[held].answers", *OUTDATED_FIELDS], "")
         result = await self._orders.update_many(
             query,
-            {"$set": fields, "$unset": dict.fromkeys(OUTDATED_FIELDS, ""), "$inc": {"version": 1}},
+            {"$set": fields, "$unset": removed, "$inc": {"version": 1}},
             array_filters=[{"held.holderId": user_id}],
             session=mongo.session(),
         )

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import GuestIds
+from services.ticketing.core.application.ports import Bars, GuestIds
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.tickets.storage.revoked_codes import RevokedTicketCodes
 from services.ticketing.transfers.application.personal_data import TransferData
@@ -35,6 +35,7 @@ def build(
     order_writer: OrderWriter,
     revoked_codes: RevokedTicketCodes,
     guest_ids: GuestIds,
+    bars: Bars,
 ) -> Transfers:
     """Build the use cases that offer, accept and expire ticket transfers."""
     repository = MongoTicketTransfers(core.database)
@@ -54,6 +55,7 @@ def build(
         require_verified_email=core.settings.require_verified_email,
         guest_links=core.guest_links,
         guest_ids=guest_ids,
+        bars=bars,
         sends_email=core.settings.sends_email,
         clock=core.clock,
     )

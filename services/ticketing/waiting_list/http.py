@@ -171,7 +171,7 @@ class WaitingListController(Controller):
             404,
             503,
             codes={
-                403: ["email-not-verified"],
+                403: ["email-not-verified", "barred"],
                 409: [
                     "not-sold-out",
                     "already-waiting",

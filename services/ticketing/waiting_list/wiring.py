@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import GuestIds, SellerApprovals
+from services.ticketing.core.application.ports import Bars, GuestIds, SellerApprovals
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.waiting_list.application.entries import WaitingListUseCases
 from services.ticketing.waiting_list.application.entry_writer import EntryWriter
@@ -51,6 +51,7 @@ def build(
     order_writer: OrderWriter,
     seller_approvals: SellerApprovals,
     guest_ids: GuestIds,
+    bars: Bars,
 ) -> WaitingList:
     """Build the use cases and jobs of waiting lists and resale."""
     entries = tracking.entries
@@ -72,6 +73,7 @@ def build(
         require_verified_email=core.settings.require_verified_email,
         guest_links=core.guest_links,
         guest_ids=guest_ids,
+        bars=bars,
         clock=core.clock,
     )
     first_chance = FirstChance(
@@ -90,6 +92,7 @@ def build(
         entries=entries,
         entry_writer=entry_writer,
         first_chance=first_chance,
+        bars=bars,
         restrictions=core.restrictions,
         seller_approvals=seller_approvals,
         requires_seller_approval=core.payment_settings.requires_seller_approval,

@@ -8,6 +8,7 @@ from services.ticketing.accounting.gateways.text import receipt_document
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.promo_codes.application.management import CodeTerms
 from services.ticketing.promo_codes.domain import Rules
+from services.ticketing.transfers.application.transfers import Attendee
 from ticketing import money_harness
 from ticketing.money_audit import audit
 from ticketing.money_harness import CLUB, Platform, as_user
@@ -40,7 +41,7 @@ async def result(sale: Sale, order: Order) -> tuple[list[str], list[int]]:
 async def transfer(sale: Sale, order: Order, recipient_id: str) -> None:
     transfers = sale.platform.pod.ticket_transfers.use_cases
     offer = await transfers.offer(as_user(order.user_id), order.tickets[0].id)
-    await transfers.accept(as_user(recipient_id), offer.token or "", "Zelda")
+    await transfers.accept(as_user(recipient_id), offer.token or "", Attendee("Zelda"))
 
 
 async def use_first_ticket(sale: Sale, order: Order) -> None:

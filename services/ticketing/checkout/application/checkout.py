@@ -121,7 +121,8 @@ class CheckoutUseCases:
 
         Raises:
             UnauthenticatedError: the buyer has been signed out.
-            ForbiddenError: the purchase is for another user, or the email address is not verified.
+            ForbiddenError: the purchase is for another user, the email address is not verified, or
+                the buyer is barred.
             InvalidError: a field is invalid, or the event is not on sale.
             NotFoundError: no such event, ticket type or user.
             ConflictError: the tickets are unavailable, the promo code is invalid, or the purchase
@@ -171,7 +172,8 @@ class CheckoutUseCases:
             raise InvalidError("email: only for buyers without an account", field="email")
         email = caller.verified_email
         mailbox_id = self.secrets.mailbox_id(email) if email else None
-        return replace(purchase.validated(), mailbox_id=mailbox_id, ip_address=None)
+        purchase = replace(purchase.validated(), account_email=caller.email)
+        return replace(purchase, mailbox_id=mailbox_id, ip_address=None)
 
     def _for_guest(self, caller: Identity, purchase: Purchase) -> Purchase:
         if not self.allows_guests:

@@ -7,6 +7,7 @@ from functools import partial
 
 from services.contracts.errors import (
     ConflictError,
+    ForbiddenError,
     InvalidError,
     NotFoundError,
     RefusedError,
@@ -22,6 +23,7 @@ from services.ticketing.core.application.buyer_orders import list_counted_orders
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import (
     Allotments,
+    Bars,
     Events,
     EventTransaction,
     LoginCheck,
@@ -32,6 +34,7 @@ from services.ticketing.core.application.ports import (
 from services.ticketing.core.application.stock import Stock
 from services.ticketing.core.domain import buyer_limits
 from services.ticketing.core.domain.add_on_sales import with_add_ons
+from services.ticketing.core.domain.bars import barred_error
 from services.ticketing.core.domain.buyer_limits import (
     confirmation_required_error,
     too_many_unpaid_error,
@@ -92,6 +95,7 @@ class Reservations:
     code_lookup: PromoCodeLookup
     code_uses: PromoCodeUses
     promoters: PromoterRefs
+    bars: Bars
     restrictions: Restrictions
     transaction: EventTransaction
     collects_payment: bool
@@ -194,7 +198,8 @@ class Reservations:
             NotFoundError: the event is hidden, or the buyer's account has been deleted.
             ConflictError: sales are stopped, the price has changed, or a limit of the buyer or of
                 the promo code is exceeded.
-            ForbiddenError: a cart is not allowed (code ``confirmation-required``).
+            ForbiddenError: a cart is not allowed (``confirmation-required``), or the buyer is
+                barred.
             TooManyRequestsError: the database is overloaded, or the buyer is in a cool-down.
             UnauthenticatedError: the buyer has been signed out.
         """
@@ -203,6 +208,7 @@ class Reservations:
             raise confirmation_required_error("the promo code has a limited number of uses")
         buyer = await self._get_buyer(purchase.user_id)
         if not purchase.is_cart:
+            await self._check_not_barred(purchase, event)
             event_id = next(iter(ticket_types.values())).event_id
             purchase = await self._attribute(purchase, event_id, event)
         build = partial(self._build_order, order_id, purchase, event, buyer, code)
@@ -243,10 +249,12 @@ class Reservations:
             raise purchase_ended_error()
         event = await self._get_event_on_sale(ticket_types, purchase.user_id)
         buyer = await self._get_buyer(purchase.user_id)
+        await self._check_not_barred(purchase, event)
         purchase = await self._attribute(purchase, cart.event_id, event)
         order = purchase.from_cart(cart, event=event, language=buyer.language, now=self.clock())
         order = await self._with_add_ons(order, purchase, ticket_types)
         purchase.check_total(order)
+        order = purchase.answered(order, event)
         if purchase.guest_buyer and purchase.guest_buyer.is_unconfirmed:
             if not (self.collects_payment and all(ticket.price for ticket in order.tickets)):
                 raise confirmation_required_error("the order has free tickets")
@@ -261,6 +269,14 @@ class Reservations:
         if stored is not None:
             _count_source(stored)
         return stored
+
+    async def _check_not_barred(self, purchase: Purchase, event: Event) -> None:
+        guest = purchase.guest_buyer
+        email = guest.email if guest else purchase.account_email
+        if not await self.bars.covers(event, purchase.user_id, email):
+            return
+        # Anyone can type an address, so only its owner learns that it is barred.
+        raise _unconfirmed_error() if guest and guest.is_unconfirmed else barred_error()
 
     async def _attribute(self, purchase: Purchase, event_id: str, event: Event) -> Purchase:
         ref = parse_ref(purchase.ref)
@@ -336,6 +352,7 @@ class Reservations:
         )
         order = await self._with_add_ons(order, purchase, ticket_types)
         purchase.check_total(order)
+        order = purchase.answered(order, event)
         is_pending = order.is_cart or (self.collects_payment and order.total)
         return order if is_pending else apply_step(order, Step.CONFIRM)
 
@@ -479,7 +496,7 @@ class Reservations:
         cool_down = buyer_limits.find_cool_down(other_orders, self.clock())
         if (excess or cool_down) and order.guest_buyer and order.guest_buyer.is_unconfirmed:
             own_excess = buyer_limits.find_excess(order, (), event, ticket_types.values())
-            return own_excess or confirmation_required_error("many orders come from your network")
+            return own_excess or _unconfirmed_error()
         if excess:
             return excess
         if cool_down and order.status == "PENDING" and not await self._is_within_offers(order):
@@ -499,6 +516,11 @@ class Reservations:
         if error := await self.code_uses.find_rejection(order):
             return error
         return resale_error() if await self.stock.discounts_listing(order) else None
+
+
+def _unconfirmed_error() -> ForbiddenError:
+    """Return the same error for a barred address and for a network with too many orders."""
+    return confirmation_required_error("this order needs a confirmed address")
 
 
 def _count_source(order: Order) -> None:

@@ -35,6 +35,7 @@ from services.ticketing.checkout.http.schemas import (
     checkout_view,
 )
 from services.ticketing.core.http.parameters import RedirectTo, Token
+from services.ticketing.core.http.question_schemas import ANSWER_ERRORS
 from services.ticketing.payments.application.sessions import PaymentSessions
 from services.ticketing.payments.http.routes import Payments
 from services.ticketing.payments.http.urls import SameSiteReturnUrls
@@ -111,7 +112,8 @@ class CheckoutController(Controller):
             422,
             503,
             codes={
-                403: ["email-not-verified", "confirmation-required"],
+                400: ANSWER_ERRORS,
+                403: ["email-not-verified", "confirmation-required", "barred"],
                 409: [
                     *CHECKOUT_ERRORS[409],
                     "add-on-unavailable",

@@ -15,6 +15,7 @@ from services.ticketing.core.domain.add_ons import MAX_ADD_ONS, MAX_PER_TICKET
 from services.ticketing.core.domain.orders import MAX_TICKETS, Order
 from services.ticketing.core.domain.refund_policies import MAX_TIERS
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, RefundTierInput
+from services.ticketing.core.http.question_schemas import CheckoutAnswers, ConfirmedAge
 from services.ticketing.core.http.schemas import EXAMPLE_ADD_ON, EXAMPLE_TYPE
 from services.ticketing.payments.application.sessions import QueuePlace
 from services.ticketing.promo_codes.domain import MAX_INPUT
@@ -158,6 +159,8 @@ class PurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True
     email: Annotated[
         str | None, about("A guest buyer's address. Empty with an account or a guest token.", "")
     ] = None
+    answers: CheckoutAnswers = None
+    confirmed_age: ConfirmedAge = None
     opt_ins: Annotated[
         Annotated[list[str], Meta(max_length=MAX_OPT_INS)] | None,
         about(
@@ -190,6 +193,8 @@ class PurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True
             cart_token=self.cart_token or None,
             email=self.email or None,
             ip_address=ip_address,
+            replies=tuple(answer.reply() for answer in self.answers or ()),
+            confirmed_age=self.confirmed_age,
             expected_refund_policy=None if tiers is None else tuple(item.tier() for item in tiers),
         )
 

@@ -9,11 +9,13 @@ from services.kit.erasure import PersonalData
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
 from services.kit.storage.ports import Replica
+from services.ticketing.core.domain.bars import BarredTicket
 from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.guest_links import GuestLink
 from services.ticketing.core.domain.money import PriceRange
 from services.ticketing.core.domain.orders import Checkout, Due, Order, Ticket, TicketStatus
+from services.ticketing.core.domain.questions import Question
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.stock import Allotment, StockChange
 from services.ticketing.core.domain.ticket_types import TicketType
@@ -45,6 +47,7 @@ class Events(Replica[Event], Protocol):
     async def set_blocks_transfers(self, event_id: str, *, blocks_transfers: bool) -> None: ...
     async def set_blocks_resale(self, event_id: str, *, blocks_resale: bool) -> None: ...
     async def set_refund_policy(self, event_id: str, policy: RefundPolicy) -> None: ...
+    async def set_questions(self, event_id: str, questions: Sequence[Question]) -> None: ...
     async def set_moved_at(self, event_id: str, moved_at: datetime) -> None: ...
 
     async def remove_organizer(self, user_id: str, *, is_hidden: bool = False) -> Collection[str]:
@@ -422,6 +425,27 @@ class OfferTracker(Protocol):
         self, before: Order | None, after: Order, offer_type_ids: Collection[str]
     ) -> None:
         """Update the buyer's entries. `offer_type_ids` are the types whose offers were taken."""
+        ...
+
+
+class Bars(Protocol):
+    """Checks people against the barred list of an event's creator. `barred_list` implements it."""
+
+    async def covers(self, event: Event, user_id: str, email: str, /) -> bool:
+        """Return whether an account or an address is barred from an event.
+
+        If `email` is empty, the stored address of the account or of the guest's link is used.
+        """
+        ...
+
+    async def covers_holder(self, event: Event, order: Order, ticket: Ticket, /) -> bool:
+        """Return whether the holder of a ticket is barred from its event."""
+        ...
+
+    async def list_tickets(
+        self, event_id: str, event: Event, reader_id: str, /
+    ) -> Sequence[BarredTicket]:
+        """Return the tickets of barred holders, as one of the event's organizers may see them."""
         ...
 
 

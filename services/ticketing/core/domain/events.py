@@ -17,6 +17,7 @@ from services.contracts.messages import (
     Site,
 )
 from services.contracts.moderation import ActiveRestrictions
+from services.ticketing.core.domain.questions import Question
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 
 # For check-in, an event without an end date is assumed to last this long.
@@ -55,6 +56,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         capacity: the limit on tickets across all ticket types. Ticketing owns this field.
         blocks_transfers: whether the organizer switched transfers off. Ticketing owns this field.
         blocks_resale: whether the organizer switched resale off. Ticketing owns this field.
+        questions: what the checkout asks. Ticketing owns this field.
     """
 
     creator_id: str = ""
@@ -84,6 +86,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     capacity: int | None = None
     blocks_transfers: bool = False
     blocks_resale: bool = False
+    questions: tuple[Question, ...] = ()
 
     @property
     def is_on_sale(self) -> bool:

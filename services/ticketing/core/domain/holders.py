@@ -74,7 +74,7 @@ def without_names(order: Order) -> Order:
 def without_holder(order: Order, user_id: str) -> Order:
     """Return a copy in which the tickets that a deleted user received are anonymized."""
     tickets = tuple(
-        replace(ticket, holder_id=DELETED_USER_ID, attendee_name="")
+        replace(ticket, holder_id=DELETED_USER_ID, attendee_name="", answers=())
         if ticket.holder_id == user_id
         else ticket
         for ticket in order.tickets

@@ -22,6 +22,7 @@ from services.ticketing.core.domain import money
 from services.ticketing.core.domain.add_ons import TicketAddOn
 from services.ticketing.core.domain.commissions import Referral
 from services.ticketing.core.domain.events import User
+from services.ticketing.core.domain.questions import Answer
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.totals import Booking, Tax, taxes_of
 from services.ticketing.core.domain.zones import TableBooking
@@ -114,6 +115,8 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         has_resale_price: whether a listing's face value made the ticket cheaper than its type.
         holder_id: the user who received the ticket by transfer. None means the order's payer.
         transfer_count: how often the ticket has changed its holder.
+        answers: the answers to the questions per ticket. Read them with `answers.of_ticket`.
+        confirmed_age: the minimum age that the buyer or the recipient has confirmed.
         is_charged_back: whether a lost dispute revoked the ticket. A late win can restore it.
         add_ons: the extras that were bought with the ticket (ADR 136).
     """
@@ -142,6 +145,8 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     has_resale_price: bool = False
     holder_id: str | None = None
     transfer_count: int = 0
+    answers: tuple[Answer, ...] = ()
+    confirmed_age: int | None = None
     is_charged_back: bool = False
     add_ons: tuple[TicketAddOn, ...] = ()
 
@@ -576,6 +581,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         guest_buyer: set while no account owns a bought order. `user_id` is then a pseudonym.
         mailbox_id: the keyed hash of the buyer's confirmed address, which the limits count by.
             Without a confirmed address, it is the hash of the buyer's network.
+        answers: the answers to the questions per order. Read them with `answers.of_order`.
         is_cart: whether the order only holds tickets until its buyer checks out (ADR 100).
         cart_code: the promo code that a cart was priced with, even if it changed no price.
         ref: the `ref` of the link that the buyer followed. It may belong to no promoter.
@@ -621,6 +627,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     code: AppliedCode | None = None
     guest_buyer: GuestBuyer | None = None
     mailbox_id: str | None = None
+    answers: tuple[Answer, ...] = ()
     is_cart: bool = False
     cart_code: str | None = None
     ref: str | None = None

@@ -44,7 +44,7 @@ class OrderController(Controller):
         details = await orders.get(caller, order_id)
         if not caller.is_account(details.order.buyer_id):
             await bulk_guard.count_rows(caller, 1)
-        view = schemas.order_view(details, caller.acting_user())
+        view = schemas.detailed_order_view(details, caller.acting_user())
         if await orders.without_refund([details.order]):
             tickets = [replace(ticket, is_refund_excluded=True) for ticket in view.tickets]
             return replace(view, tickets=tickets)

@@ -41,6 +41,7 @@ from services.ticketing.core.http.money_schemas import (
     refund_views,
     tax_views,
 )
+from services.ticketing.core.http.question_schemas import AnswerView, answer_views
 from services.ticketing.core.http.table_schemas import (
     TableBookingView,
     TableSeatView,
@@ -150,6 +151,9 @@ class TicketView(View, frozen=True, kw_only=True):
         bool | None, about("Whether a received ticket was free, so that it can be returned.")
     ] = None
     table: Annotated[TableSeatView | None, about("Set if the ticket is for a table.")] = None
+    confirmed_age: Annotated[
+        int | None, about("The minimum age that the buyer or the recipient has confirmed.")
+    ] = None
     generation: Generation
     code: Annotated[
         str | None,
@@ -214,6 +218,9 @@ class OrderView(View, frozen=True, kw_only=True):
     campaign_id: Annotated[
         str | None, about("The campaign that the buyer's link named. It may not exist.")
     ] = None
+    answers: Annotated[
+        list[AnswerView] | None, about("Answers to checkout questions. Only in `getOrder`.")
+    ] = None
     guest_email: Annotated[
         str | None, about("Email address of a guest buyer. Only that buyer receives it.")
     ] = None
@@ -264,6 +271,10 @@ class EventView(View, frozen=True, kw_only=True):
     allows_transfers: Annotated[bool, about("Whether holders can transfer their tickets.")]
     allows_resale: Annotated[bool, about("Whether holders can list their tickets for resale.")]
     has_tables: Annotated[bool | None, about("True if the event has table zones.")] = None
+    minimum_age: Annotated[
+        int | None, about("Minimum age in years. Ask the buyer to confirm it.")
+    ] = None
+    has_questions: Annotated[bool, about("Whether to call `listCheckoutQuestions`.")] = False
     sales_stopped: Annotated[bool, about("True if an administrator has stopped the sale.")] = False
     paid_sales_stopped: Annotated[
         bool, about("True if paid tickets cannot be ordered until the organizer is verified.")
@@ -320,6 +331,15 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
     )
 
 
+def detailed_order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
+    """Convert an order with its answers, which lists and administrators do not get."""
+    order = details.order
+    if viewer_id == order.buyer_id:
+        order = holders.as_seen_by_payer(order)
+    view = order_view(details, viewer_id)
+    return msgspec.structs.replace(view, answers=answer_views(order) or None)
+
+
 def ticket_view(
     order_and_ticket: tuple[Order, Ticket], codes: Mapping[str, EntryCodes] | None = None
 ) -> TicketView:
@@ -359,6 +379,7 @@ def ticket_view(
         is_transferred=ticket.holder_id is not None or None,
         is_holder_deleted=ticket.holder_id == DELETED_USER_ID or None,
         table=table_seat_view(order),
+        confirmed_age=ticket.confirmed_age,
         generation=ticket.generation,
         code=entry_codes.qr_url if entry_codes else None,
         short_code=entry_codes.short_code if entry_codes else None,
@@ -392,6 +413,8 @@ def event_view(
         allows_resale=not event.blocks_resale,
         refund_policy=policy_view(event.refund_policy),
         has_tables=has_tables or None,
+        minimum_age=event.minimum_age or None,
+        has_questions=bool(event.questions),
         sales_stopped=sales_stopped,
         paid_sales_stopped=paid_sales_stopped,
     )

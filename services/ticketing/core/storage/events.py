@@ -1,6 +1,6 @@
 """Stores ticketing's local copies of events."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from datetime import datetime
 
 import msgspec
@@ -12,6 +12,7 @@ from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
 from services.ticketing.core.domain.events import Event
+from services.ticketing.core.domain.questions import Question
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 
 COLLECTION = "events"
@@ -69,6 +70,11 @@ class MongoEvents(MongoReplica[Event]):
     async def set_refund_policy(self, event_id: str, policy: RefundPolicy) -> None:
         """Set the refund policy for new orders of an event."""
         change = {"$set": {"refundPolicy": msgspec.to_builtins(policy)}}
+        await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
+
+    async def set_questions(self, event_id: str, questions: Sequence[Question]) -> None:
+        """Set the checkout questions of an event."""
+        change = {"$set": {"questions": msgspec.to_builtins(questions)}}
         await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
 
     async def set_moved_at(self, event_id: str, moved_at: datetime) -> None:

@@ -507,11 +507,14 @@ class MongoOrders:
         expire_hold = {"$set": {"dueAt": IMMEDIATELY}}
         await self._rows.update_many(unpaid, expire_hold, session=mongo.session())
         mongo.after_commit(self.hold_poller.wake)
-        # The name on a transferred ticket belongs to its holder.
+        # The name and the answers on a transferred ticket belong to its holder.
+        answers = ("answers", "tickets.$[own].answers")
         anonymize = {
             "$set": {"userId": DELETED_USER_ID, "tickets.$[own].attendeeName": ""},
             # The digest of a claimed order is a hash of the email address and the names.
-            "$unset": dict.fromkeys(["mailboxId", "purchaseDigest", *OUTDATED_FIELDS], ""),
+            "$unset": dict.fromkeys(
+                ["mailboxId", "purchaseDigest", *answers, *OUTDATED_FIELDS], ""
+            ),
             "$inc": {"version": 1},
         }
         result = await self._rows.update_many(

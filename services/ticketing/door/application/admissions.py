@@ -8,12 +8,13 @@ import msgspec
 
 from services.contracts import idempotency
 from services.contracts.errors import ForbiddenError, InvalidError
+from services.contracts.teams import Permission
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Transaction
 from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.event_replica import get_event
-from services.ticketing.core.application.ports import Events, Orders
+from services.ticketing.core.application.ports import Bars, Events, Orders
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, Ticket
 from services.ticketing.core.domain.ticket_codes import TicketCode
@@ -63,6 +64,7 @@ class Admission(msgspec.Struct, frozen=True, kw_only=True):
     Args:
         rejection_reason: the reason for the rejection, or None if the attendee is admitted.
         used_at: when the ticket was first checked in.
+        is_barred: whether to warn the caller that the holder is barred. Only a door lead is warned.
     """
 
     order: Order
@@ -70,6 +72,7 @@ class Admission(msgspec.Struct, frozen=True, kw_only=True):
     event: Event
     rejection_reason: RejectionReason | None = None
     used_at: datetime | None = None
+    is_barred: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -80,6 +83,7 @@ class AdmissionUseCases:
     orders: Orders
     settings: SettingsStore
     check_in: AccountCheckIn
+    bars: Bars
     keys: Keys
     short_code_lookup: ShortCodeLookup
     door_access: DoorAccess
@@ -141,7 +145,10 @@ class AdmissionUseCases:
             return Admission(
                 order=order, ticket=ticket, event=event, rejection_reason="other-event"
             )
-        return await self._mark_used(caller, order, ticket, event, presented, key)
+        is_lead = caller.can(Permission.MANAGE_DOOR)
+        is_barred = is_lead and await self.bars.covers_holder(event, order, ticket)
+        admission = await self._mark_used(caller, order, ticket, event, presented, key)
+        return msgspec.structs.replace(admission, is_barred=is_barred)
 
     async def resolve_short_code(
         self, caller: Identity, short_code: str, event_id: str | None

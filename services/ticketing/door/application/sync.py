@@ -7,6 +7,8 @@ from dataclasses import dataclass
 import msgspec
 
 from services.kit.http.paging import MAX_DIGITS
+from services.ticketing.core.application.ports import Bars
+from services.ticketing.core.domain.bars import BarredTicket
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.door.application.sessions import DeviceSession
 from services.ticketing.door.domain.settings import to_millis
@@ -19,6 +21,7 @@ class SyncPage(msgspec.Struct, frozen=True, kw_only=True):
 
     Args:
         sealed_orders: the orders whose ticket IDs the device must not learn without a code.
+        barred_tickets: all warnings for a lead. Only the last page has them.
     """
 
     orders: Sequence[Order]
@@ -26,6 +29,7 @@ class SyncPage(msgspec.Struct, frozen=True, kw_only=True):
     cursor: str
     has_more: bool
     is_reset: bool
+    barred_tickets: Sequence[BarredTicket]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -35,6 +39,7 @@ class DeviceSync:
     devices: MongoDevices
     feed: MongoFeed
     epoch: Callable[[], str]
+    bars: Bars
 
     async def sync(
         self, session: DeviceSession, cursor: str | None, unsent_scans: int, device_time: int | None
@@ -63,7 +68,13 @@ class DeviceSync:
         if position is not None and position > await self.feed.head(device.event_id):
             position = None
         page = await self.feed.read(device.event_id, position or 0)
+        barred_tickets: Sequence[BarredTicket] = ()
+        if device.is_lead and not page.has_more:
+            barred_tickets = await self.bars.list_tickets(
+                device.event_id, session.event, device.organization_id
+            )
         return SyncPage(
+            barred_tickets=barred_tickets,
             orders=[*page.notable_orders, *(page.plain_orders if device.is_lead else ())],
             sealed_orders=() if device.is_lead else page.plain_orders,
             cursor=f"{scope}.{page.position}",

@@ -64,6 +64,9 @@ class AdmissionView(View, frozen=True, kw_only=True):
         str, about("Name of the ticket type. Empty for a team member on `other-event`.")
     ]
     event: Annotated[EventView, about("The event that the ticket is for.")]
+    is_barred: Annotated[
+        bool, about("For a caller with `manage-door`, whether the ticket's holder is barred.")
+    ] = False
 
 
 class ScanInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -217,4 +220,5 @@ def admission_view(
         attendee_name=admission.ticket.attendee_name if shows_name else "",
         type="" if is_hidden else admission.ticket.type_name,
         event=event_view(admission.order.event_id, admission.event),
+        is_barred=admission.is_barred,
     )

@@ -9,6 +9,7 @@ from services.kit.http.schemas import Input, View, about
 from services.ticketing.core.domain import holders, short_codes
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, Ticket, door_state
+from services.ticketing.core.http.bar_schemas import BarredTicketView
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, EXAMPLE_TICKET
 from services.ticketing.core.http.schemas import EXAMPLE_LINK
 from services.ticketing.core.http.table_schemas import DoorTableView, door_table_view
@@ -358,6 +359,10 @@ class DoorSyncView(View, frozen=True, kw_only=True):
     config: Annotated[DoorConfig, about("The configuration. Apply it on the last page.")]
     tickets: Annotated[list[DoorTicketRow], about("The changed tickets.")]
     sealed_tickets: Annotated[list[DoorSealedRow], about("For a scanner, the other new tickets.")]
+    barred_tickets: Annotated[
+        list[BarredTicketView] | None,
+        about("For a lead, all tickets of barred people. Replace the list on the last page."),
+    ] = None
 
 
 class DoorVerdictView(View, frozen=True, kw_only=True):

@@ -8,6 +8,7 @@ from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import AnyRequest, reject_unknown_parameters
 from services.kit.identity.verifier import bearer_token
 from services.kit.runtime.clock import utc_now
+from services.ticketing.core.http.bar_schemas import barred_ticket_view
 from services.ticketing.door.application.sessions import DeviceSession
 from services.ticketing.door.application.use_cases import DoorUseCases
 from services.ticketing.door.domain.settings import to_millis
@@ -67,6 +68,7 @@ class DoorDeviceController(Controller):
             is_reset=page.is_reset,
             tickets=schemas.ticket_rows(session, *page.orders),
             sealed_tickets=schemas.sealed_rows(session, *page.sealed_orders),
+            barred_tickets=list(map(barred_ticket_view, page.barred_tickets)) or None,
             config=schemas.config_view(session, _now()),
         )
 

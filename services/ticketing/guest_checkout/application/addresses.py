@@ -15,7 +15,13 @@ from services.kit.storage.ports import Transaction
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.buyer_orders import list_counted_orders
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import Events, GuestAudience, Orders, TicketTypes
+from services.ticketing.core.application.ports import (
+    Bars,
+    Events,
+    GuestAudience,
+    Orders,
+    TicketTypes,
+)
 from services.ticketing.core.domain import buyer_limits, emails, holders
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, type_ids_of
@@ -39,6 +45,7 @@ class GuestAddresses:
     ticket_types: TicketTypes
     orders: Orders
     order_writer: OrderWriter
+    bars: Bars
     revoke_code: Callable[[str, int], Awaitable[None]]
     revoked_links: Revocations
     revoked_addresses: Revocations
@@ -71,8 +78,10 @@ class GuestAddresses:
         if order and order.guest_buyer and order.guest_buyer.email == email:
             return False
         if order is None or order.guest_buyer is None or not self.is_correctable(order):
-            message = "email: can no longer be corrected: contact the organizer"
-            raise ConflictError(message, code="not-correctable", field="email")
+            raise _not_correctable()
+        # Otherwise, a correction would deliver tickets to a barred address.
+        if await self.bars.covers(await self.events.get(order.event_id) or Event(), "", email):
+            raise _not_correctable()
         buyer = order.guest_buyer
         await self.revoked_links.add(f"{order.id}:{buyer.link_generation}")
         await self.revoked_addresses.add(f"{order.id}:{buyer.corrections}")
@@ -154,3 +163,8 @@ class GuestAddresses:
             )
             changed = replace(order, guest_buyer=buyer, version=order.version + 1)
             await self.order_writer.write(order, changed)
+
+
+def _not_correctable() -> ConflictError:
+    message = "email: can no longer be corrected: contact the organizer"
+    return ConflictError(message, code="not-correctable", field="email")

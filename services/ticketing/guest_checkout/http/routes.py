@@ -231,7 +231,7 @@ class GuestDataController(Controller):
             promo_code=order.code.text if order.code else None,
             ref=order.ref,
             records=records,
-            order=schemas.order_view(OrderDetails(order, User()), viewer_id=None),
+            order=schemas.detailed_order_view(OrderDetails(order, User()), viewer_id=None),
         )
 
     @delete(

@@ -32,6 +32,7 @@ from services.ticketing.core.http.csv import (
     time_cell,
 )
 from services.ticketing.core.http.parameters import EventId, Number, SearchText, choice
+from services.ticketing.core.http.question_schemas import answers_cell
 from services.ticketing.core.http.schemas import OrderView, order_view
 from services.ticketing.order_management.application.resends import ResendUseCases
 from services.ticketing.order_management.application.search import OrganizerOrderUseCases
@@ -55,6 +56,7 @@ COLUMNS = (
     "source",
     "campaign",
     "ref",
+    "answers",
 )
 GUEST_BUYER = "(guest buyer)"
 OrganizerOrders = NamedDependency[OrganizerOrderUseCases]
@@ -243,6 +245,7 @@ async def _lines(orders: AsyncIterator[tuple[OrderDetails, ZoneInfo]]) -> AsyncI
             source_of(order),
             escape_formulas(order.campaign_id or ""),
             order.ref or "",
+            answers_cell(order),
         )
         yield csv_line(values)
 

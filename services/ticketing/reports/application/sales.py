@@ -14,8 +14,9 @@ from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
 from services.ticketing.core.domain import buyer_limits, holders
-from services.ticketing.core.domain.events import venue_zone
+from services.ticketing.core.domain.events import Event, venue_zone
 from services.ticketing.core.domain.ticket_types import currency_of
+from services.ticketing.core.storage.answers import MongoAnswers
 from services.ticketing.reports.domain.results import Attendee, Sales
 from services.ticketing.reports.storage.sales import MongoSales
 
@@ -28,6 +29,7 @@ class SalesUseCases:
     ticket_types: TicketTypes
     orders: Orders
     sales_queries: MongoSales
+    stored_answers: MongoAnswers
     door_access: DoorAccess
     read_audit: ReadAudit
 
@@ -93,6 +95,12 @@ class SalesUseCases:
         caller.check_step_up()
         await self.read_audit.record_bulk_export(caller, "event.export-attendees", event_id)
         return self.sales_queries.iter_attendees(event_id), venue_zone(event)
+
+    async def question_labels(self, event_id: str) -> list[str]:
+        """Return an event's questions, and then the earlier wordings that have answers."""
+        event = await self.events.get(event_id) or Event()
+        current = [question.label for question in event.questions]
+        return list(dict.fromkeys([*current, *await self.stored_answers.labels(event_id)]))
 
 
 def _may_find(attendee: Attendee, query: str) -> bool:

@@ -1,6 +1,6 @@
 """Routes for an event's sales report and attendee list."""
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Sequence
 from zoneinfo import ZoneInfo
 
 from litestar import Controller, get
@@ -28,6 +28,7 @@ from services.ticketing.core.http.csv import (
     time_cell,
 )
 from services.ticketing.core.http.parameters import Name, Number
+from services.ticketing.core.http.question_schemas import answer_cells
 from services.ticketing.reports.application.sales import SalesUseCases
 from services.ticketing.reports.domain.results import Attendee
 from services.ticketing.reports.http import sales_schemas
@@ -110,16 +111,19 @@ class SalesController(Controller):
     ) -> Stream:
         """Return the full attendee list as a CSV file. Only the event's creator can export it."""
         attendees, zone = await sales.iter_attendees(caller, event_id)
+        labels = await sales.question_labels(event_id)
         headers = {"Content-Disposition": f'attachment; filename="attendees-{event_id}.csv"'}
         return Stream(
-            _lines(attendees, zone, caller), headers=headers, media_type=f"{CSV}; charset=utf-8"
+            _lines(attendees, zone, caller, labels),
+            headers=headers,
+            media_type=f"{CSV}; charset=utf-8",
         )
 
 
 async def _lines(
-    attendees: AsyncIterator[Attendee], zone: ZoneInfo, caller: Identity
+    attendees: AsyncIterator[Attendee], zone: ZoneInfo, caller: Identity, labels: Sequence[str]
 ) -> AsyncIterator[str]:
-    yield BYTE_ORDER_MARK + csv_line(COLUMNS)
+    yield BYTE_ORDER_MARK + csv_line((*COLUMNS, *map(escape_formulas, labels)))
     async for attendee in attendees:
         order, ticket = attendee
         shows_price = sales_schemas.attendee(attendee, caller).price is not None
@@ -135,7 +139,7 @@ async def _lines(
             order.number,
             zone.key,
         )
-        yield csv_line(values)
+        yield csv_line((*values, *answer_cells(order, ticket, labels)))
 
 
 def _status(order: Order, ticket: Ticket) -> str:

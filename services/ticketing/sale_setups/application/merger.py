@@ -27,6 +27,8 @@ from services.ticketing.sale_setups.domain import (
     StoredSetup,
     TypeSetup,
     merge,
+    type_keys,
+    with_type_names,
 )
 from services.ticketing.sale_setups.storage import MongoSaleSetups
 
@@ -113,6 +115,7 @@ class SetupMerger:
         ]
         await self._plan_types(plan, types, base, wanted)
         _plan_settings(plan, base, wanted, taken=sum(item.taken for item in all_types))
+        _plan_questions(plan, base, wanted)
         base_door = base.moved_to(event).door
         if includes_door:
             await self._plan_door(plan, base_door, setup.moved_to(event).door)
@@ -256,14 +259,21 @@ class SetupMerger:
 
     async def write(self, plan: Plan) -> None:
         """Store a plan that was made in the current transaction."""
-        event_id = plan.event_id
-        event = plan.event
         for ticket_type in plan.withdrawn:
             await self.ticket_type_writer.withdraw(ticket_type)
         for ticket_type in plan.updated:
             await self.ticket_type_writer.update(ticket_type)
         for ticket_type in plan.created:
             await self.ticket_type_writer.create(ticket_type)
+        await self._write_settings(plan)
+        if plan.door is not None:
+            await self.door_settings.save(plan.door)
+        base = StoredSetup(id=plan.event_id, organization_id=plan.event.creator_id, setup=plan.base)
+        await self.setups.save_for_event(base)
+
+    async def _write_settings(self, plan: Plan) -> None:
+        event_id = plan.event_id
+        event = plan.event
         changed = {change.setting for change in plan.changes if change.result == "changed"}
         if "capacity" in changed:
             await self.events.set_capacity(event_id, event.capacity)
@@ -279,10 +289,8 @@ class SetupMerger:
             )
         if "resale-policy" in changed:
             await self.events.set_blocks_resale(event_id, blocks_resale=event.blocks_resale)
-        if plan.door is not None:
-            await self.door_settings.save(plan.door)
-        base = StoredSetup(id=event_id, organization_id=event.creator_id, setup=plan.base)
-        await self.setups.save_for_event(base)
+        if "questions" in changed:
+            await self.events.set_questions(event_id, event.questions)
 
 
 def _plan_settings(plan: Plan, base: SaleSetup, wanted: SaleSetup, *, taken: int) -> None:
@@ -298,6 +306,23 @@ def _plan_settings(plan: Plan, base: SaleSetup, wanted: SaleSetup, *, taken: int
             values = [ValueChange(getattr(plan.event, name), updates[name])] if is_quantity else []
             plan.event = replace(plan.event, **updates)
             plan.note(setting, "changed", values=values)
+
+
+def _plan_questions(plan: Plan, base: SaleSetup, wanted: SaleSetup) -> None:
+    """Merge the questions as one setting, compared by the ticket types that the event will have."""
+    type_ids = {key: type_id for type_id, key in type_keys(plan.types).items()}
+    own = with_type_names(plan.event.questions, type_keys(plan.types))
+    current = with_type_names(own, type_ids)
+    new = with_type_names(wanted.questions, type_ids)
+    if current == new:
+        return
+    # The base is limited to the earlier ticket types, which a new type is not among.
+    earlier_ids = {item.key: type_ids[item.key] for item in base.types if item.key in type_ids}
+    if current != with_type_names(base.questions, earlier_ids):
+        plan.note("questions", "kept")
+        return
+    plan.event = replace(plan.event, questions=new)
+    plan.note("questions", "changed")
 
 
 def _changed_values(before: TicketType, after: TicketType) -> list[ValueChange]:

@@ -13,6 +13,7 @@ from services.kit.runtime.clock import instant_text
 from services.ticketing.core.application.add_on_export import exported_add_ons
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import Events, Orders
+from services.ticketing.core.domain import answers
 from services.ticketing.core.domain.events import Event
 from services.ticketing.transfers.application.transfers import change_holder
 from services.ticketing.transfers.storage import MongoReceivedTickets, MongoTicketTransfers
@@ -77,5 +78,6 @@ class TransferData:
                     "addOns": exported_add_ons(ticket),
                     "status": ticket.status,
                     "usedAt": ticket.used_at and instant_text(ticket.used_at),
+                    **answers.exported(answers.of_ticket(ticket), ticket.confirmed_age),
                 }
             )

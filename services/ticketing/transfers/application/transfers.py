@@ -1,6 +1,7 @@
 """Offers, accepts, withdraws and expires ticket transfers (ADR 80)."""
 
 import uuid
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import NamedTuple
@@ -24,8 +25,9 @@ from services.kit.storage.ports import Outbox, Replica, Restrictions, Transactio
 from services.ticketing.core.application.buyer_orders import list_counted_orders
 from services.ticketing.core.application.holder_messages import Change, holder_updated
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import Events, GuestIds, Orders, TicketTypes
-from services.ticketing.core.domain import buyer_limits, emails, holders
+from services.ticketing.core.application.ports import Bars, Events, GuestIds, Orders, TicketTypes
+from services.ticketing.core.domain import answers, buyer_limits, emails, holders
+from services.ticketing.core.domain.bars import barred_error
 from services.ticketing.core.domain.check_ins import ticket_without_provisional
 from services.ticketing.core.domain.events import Event, User, is_visible
 from services.ticketing.core.domain.guest_links import GuestLink
@@ -36,6 +38,7 @@ from services.ticketing.core.domain.orders import (
     Ticket,
     type_ids_of,
 )
+from services.ticketing.core.domain.questions import Question, Reply, asked
 from services.ticketing.core.storage.guest_links import MongoGuestLinks
 from services.ticketing.transfers import domain
 from services.ticketing.transfers.domain import MAX_OFFERS, TicketTransfer, not_transferable
@@ -76,6 +79,15 @@ class TransferPreview(NamedTuple):
     transfer: TicketTransfer
     event: Event
     sender_name: str
+    questions: Sequence[Question]
+
+
+class Attendee(NamedTuple):
+    """What the recipient of a ticket enters."""
+
+    name: str
+    replies: Sequence[Reply] = ()
+    confirmed_age: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -100,6 +112,7 @@ class TransferUseCases:
     require_verified_email: bool
     guest_links: MongoGuestLinks
     guest_ids: GuestIds
+    bars: Bars
     sends_email: bool
     clock: Clock = utc_now
 
@@ -109,7 +122,8 @@ class TransferUseCases:
         """Offer the caller's ticket, or return its open offer. The ticket stays valid.
 
         Raises:
-            ForbiddenError: another user holds the ticket, or the caller's address is not confirmed.
+            ForbiddenError: another user holds the ticket, or the caller is barred or has an
+                unconfirmed address.
             InvalidError: the invitee's address or language is invalid.
             NotFoundError: no such ticket.
             ConflictError: the ticket cannot be transferred, or is offered to another recipient.
@@ -146,6 +160,10 @@ class TransferUseCases:
         now = self.clock()
         ticket = ticket_without_provisional(order, ticket_id, event, now)
         await self._check_transferable(order, ticket, event)
+        if await self.bars.covers_holder(event, order, ticket):
+            # A transfer to a second address would remove the door's warning.
+            is_typed = order.guest_buyer and order.guest_buyer.is_unconfirmed
+            raise _blocked_error() if is_typed and not ticket.holder_id else barred_error()
         if previous := await self.transfers.find_offered(ticket_id):
             if previous.status_at(now, event) == "offered":
                 if invitee and invitee.email != await self._invited_email(previous):
@@ -265,7 +283,10 @@ class TransferUseCases:
         transfer = await self._get_by_token(token)
         event = await self._get_public_event(transfer)
         current = replace(transfer, status=transfer.status_at(self.clock(), event))
-        return TransferPreview(current, event, await self._sender_name(current))
+        order = await self.orders.find_by_ticket(transfer.ticket_id) if event.questions else None
+        type_ids = [order.ticket(transfer.ticket_id).type_id] if order else []
+        questions = asked(event.questions, "ticket", type_ids)
+        return TransferPreview(current, event, await self._sender_name(current), questions)
 
     async def _sender_name(self, transfer: TicketTransfer) -> str:
         if is_guest_buyer(transfer.sender_id):
@@ -295,15 +316,15 @@ class TransferUseCases:
         return event
 
     async def accept(
-        self, caller: Identity, token: str, attendee_name: str, language: str = "en"
+        self, caller: Identity, token: str, attendee: Attendee, language: str = "en"
     ) -> TransferDetails:
         """Make the caller the holder of an offered ticket. Repeating the call changes nothing.
 
         The caller has an account, a guest token, or the token from the email about this offer.
 
         Raises:
-            ForbiddenError: the caller is a service, or must verify their email address.
-            InvalidError: the name is blank or too long.
+            ForbiddenError: the caller is a service, is barred, or must verify their email address.
+            InvalidError: the name or an answer is invalid.
             NotFoundError: the token is invalid, or the event is hidden or deleted.
             ConflictError: the offer is closed or the caller's own, the ticket cannot be
                 transferred, or the caller would exceed a limit per buyer.
@@ -318,9 +339,11 @@ class TransferUseCases:
             mailbox_id = link.mailbox_id
         elif self.require_verified_email:
             caller.check_verified_email()
-        name = texts.line("attendeeName", attendee_name, MAX_ATTENDEE_NAME)
+        name = texts.line("attendeeName", attendee.name, MAX_ATTENDEE_NAME)
+        attendee = attendee._replace(name=name)
+        email = link.email if link else caller.email
         transfer, is_new = await self.transaction(
-            partial(self._accept, token, recipient_id, name, mailbox_id, link)
+            partial(self._accept, token, recipient_id, email, attendee, mailbox_id, link)
         )
         if is_new:
             TRANSFERS.labels("accepted").inc()
@@ -346,7 +369,8 @@ class TransferUseCases:
         self,
         token: str,
         recipient_id: str,
-        attendee_name: str,
+        email: str,
+        attendee: Attendee,
         mailbox_id: str | None,
         link: GuestLink | None,
     ) -> tuple[TicketTransfer, bool]:
@@ -366,6 +390,7 @@ class TransferUseCases:
             raise not_transferable("the sender no longer holds the ticket")
         ticket = ticket_without_provisional(order, transfer.ticket_id, event, now)
         await self._check_transferable(order, ticket, event)
+        await self._check_bars(order, ticket, event, recipient_id, email)
         await self._check_buyer_limits(order, ticket, event, recipient_id, mailbox_id)
         if link is not None and link.id == transfer.id:
             await self.guest_links.keep(link.id)
@@ -373,12 +398,23 @@ class TransferUseCases:
             await self.guest_links.insert(link)
         elif mailbox_id:
             await self.orders.link_mailbox(recipient_id, mailbox_id)
-        received = domain.handed_over(order, ticket, recipient_id, attendee_name)
+        received = domain.handed_over(order, ticket, recipient_id, attendee.name)
+        received = answers.answered_ticket(
+            received, event, attendee.replies, attendee.confirmed_age
+        )
         await change_holder(self.orders, self.order_writer, order, received, event.creator_id)
         await self.transfer_log.add(received, recipient_id)
         accepted = replace(transfer.closed("accepted", now), recipient_id=recipient_id)
         await self.transfers.save(accepted)
         return accepted, True
+
+    async def _check_bars(
+        self, order: Order, ticket: Ticket, event: Event, recipient_id: str, email: str
+    ) -> None:
+        if await self.bars.covers_holder(event, order, ticket):
+            raise _blocked_error()
+        if await self.bars.covers(event, recipient_id, email):
+            raise barred_error()
 
     async def _check_buyer_limits(
         self, order: Order, ticket: Ticket, event: Event, recipient_id: str, mailbox_id: str | None
@@ -451,6 +487,11 @@ async def change_holder(
         if user_id != DELETED_USER_ID
     ]
     await order_writer.write(order, changed, *messages)
+
+
+def _blocked_error() -> ConflictError:
+    """Return an error that does not reveal a bar to anyone but the barred person."""
+    return not_transferable("the ticket cannot be transferred")
 
 
 def _unknown_token() -> NotFoundError:

@@ -19,6 +19,7 @@ from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import (
+    Bars,
     Events,
     EventTransaction,
     GuestIds,
@@ -26,6 +27,7 @@ from services.ticketing.core.application.ports import (
     TicketTypes,
 )
 from services.ticketing.core.domain import buyer_limits, emails
+from services.ticketing.core.domain.bars import barred_error
 from services.ticketing.core.domain.events import Event, User, check_sales_allowed, is_visible
 from services.ticketing.core.domain.guest_links import GuestLink
 from services.ticketing.core.domain.ticket_types import MAX_TYPES, TicketType
@@ -93,6 +95,7 @@ class WaitingListUseCases:
     require_verified_email: bool
     guest_links: MongoGuestLinks
     guest_ids: GuestIds
+    bars: Bars
     clock: Clock = utc_now
     _slots: asyncio.Semaphore = field(
         default_factory=lambda: asyncio.Semaphore(MAX_CONCURRENT_JOINS)
@@ -104,7 +107,7 @@ class WaitingListUseCases:
         """Add the caller to a ticket type's list. Repeating the request returns the same entry.
 
         Raises:
-            ForbiddenError: the caller is a service, or the email address is not verified.
+            ForbiddenError: the caller is a service, is barred, or has an unverified address.
             NotFoundError: the ticket type is unknown or hidden.
             InvalidError: the quantity is impossible.
             ConflictError: the type is not sold out, the list is closed, the caller already waits
@@ -126,16 +129,18 @@ class WaitingListUseCases:
                 language=emails.valid_language(language),
             )
         async with self._slots:
-            return await self._join(user_id, type_id, quantity, link)
+            return await self._join(user_id, caller.email, type_id, quantity, link)
 
     async def _join(
-        self, user_id: str, type_id: str, quantity: int, link: GuestLink | None
+        self, user_id: str, email: str, type_id: str, quantity: int, link: GuestLink | None
     ) -> OwnEntry:
         ticket_type, event = await self._get_visible(type_id, user_id)
         check_sales_allowed(ticket_type.event_id, event, self.restrictions.active)
         check_joinable(ticket_type, event, quantity, self.clock())
         if await self.users.is_deleted(user_id):
             raise NotFoundError("no such user")
+        if await self.bars.covers(event, user_id, email):
+            raise barred_error()
         add = partial(self._add, user_id, ticket_type, event, quantity, link)
         with self.orders.prefetching(user_id, ticket_type.event_id):
             result = await self.join_transaction(ticket_type.event_id, add)

@@ -15,7 +15,13 @@ from services.kit.http.paging import Window
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter, Gauge
 from services.kit.storage.ports import Replica, Restrictions, Transaction
-from services.ticketing.core.application.ports import Events, Orders, SellerApprovals, TicketTypes
+from services.ticketing.core.application.ports import (
+    Bars,
+    Events,
+    Orders,
+    SellerApprovals,
+    TicketTypes,
+)
 from services.ticketing.core.domain import buyer_limits
 from services.ticketing.core.domain.events import Event, User
 from services.ticketing.core.domain.ticket_types import MAX_TYPES, TicketType
@@ -55,6 +61,7 @@ class OfferJob:
     entries: MongoWaitingList
     entry_writer: EntryWriter
     first_chance: FirstChance
+    bars: Bars
     restrictions: Restrictions
     seller_approvals: SellerApprovals
     requires_seller_approval: bool
@@ -167,7 +174,8 @@ class OfferJob:
                 break
             left = entry.ended("left", self.clock())
             is_suspended = entry.user_id in self.restrictions.active.suspended_users
-            if is_suspended or await self.users.is_deleted(entry.user_id):
+            is_barred = await self.bars.covers(event, entry.guest_id or entry.user_id, "")
+            if is_suspended or is_barred or await self.users.is_deleted(entry.user_id):
                 await self.entry_writer.write(entry, left)
                 continue
             if await self._exceeds_buyer_limit(entry, event, ticket_types):

@@ -1,0 +1,1 @@
+"""Barred lists: the people whom an organization excludes from its events."""

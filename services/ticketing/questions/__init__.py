@@ -1,0 +1,1 @@
+"""Checkout questions: their settings, and the retention of their answers."""
