@@ -15,6 +15,7 @@ from ticketing.money_audit import audit
 from ticketing.money_harness import EVENT_LENGTH, Platform, as_user
 from ticketing.money_simulation import POLICY, SELLERS, SETTINGS, Listing, Sale
 from ticketing.selling_simulation import PHASE_QUANTITY, SellingSimulation
+from ticketing.simulation_attendees import Attendees
 from ticketing.simulation_door import Entrance, Scanner
 from ticketing.simulation_rules import ENTRY, REFUND_RIGHT, Holding, Rules, Visit, rule
 from ticketing.stock_audit import check_stock
@@ -46,6 +47,8 @@ WEIGHTS = {
     "refund_after_payout": 1,
     "suspend_organizer": 1,
     "suspend_holder": 1,
+    "sell_with_answers": 2,
+    "bar_holder": 1,
     "restrict_event": 1,
     "lift_measures": 6,
 }
@@ -66,6 +69,7 @@ class LifecycleSimulation(SellingSimulation):
         super().__init__(platform)
         self.entrance = Entrance(platform)
         self.rules = Rules(self, self.entrance)
+        self.attendees = Attendees(self, self.rules)
 
     async def start(self) -> None:
         await super().start()
@@ -91,6 +95,7 @@ class LifecycleSimulation(SellingSimulation):
                 raise
         await self.record_next_buyers()
         await self.rules.check()
+        self.attendees.check_answers()
         return was_possible
 
     async def close_books(self) -> bool:
@@ -223,6 +228,12 @@ class LifecycleSimulation(SellingSimulation):
             await self._return_received(sale, friend, ticket_id)
         await set_policy(allows_transfers=self.random.random() < 0.7)
         return True
+
+    async def sell_with_answers(self) -> bool:
+        return await self.attendees.sell_with_answers()
+
+    async def bar_holder(self) -> bool:
+        return await self.attendees.bar_holder()
 
     async def switch_resale(self) -> bool:
         """Switch resale off, which returns the listed tickets. Mostly switch it on again."""

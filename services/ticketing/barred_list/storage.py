@@ -8,6 +8,7 @@ import msgspec
 from pymongo import DESCENDING, IndexModel
 
 from services.contracts.guest_buyers import is_guest_buyer, order_id_of, recipient_id
+from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
@@ -152,8 +153,8 @@ class MongoPeople:
         if is_guest_buyer(user_id):
             link = await self._links.find_one({"_id": order_id_of(user_id)}, session=session)
             return address_keys(link.get("email", "")) if link else set()
-        user = await self._users.find_one({"_id": user_id}, session=session)
-        return {user_id, user.get("mailbox_key", user_id)} - {""} if user else set()
+        user = await self._users.find_one({"_id": user_id}, session=session) or {}
+        return {user_id, user.get("mailbox_key", "")} - {"", DELETED_USER_ID}
 
     async def keys_of_holder(self, order: Order, ticket: Ticket) -> set[str]:
         """Return the keys of a ticket's holder. There are none for a holder with only a name."""
