@@ -21,6 +21,7 @@ from services.ticketing.core.application.orders import ERASURE_INTERVAL_SECONDS
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
 from services.ticketing.core.domain import answers, questions
 from services.ticketing.core.domain.questions import Question
+from services.ticketing.core.domain.ticket_types import TicketType
 from services.ticketing.core.storage.answers import MongoAnswers
 
 RETENTION: Final = timedelta(days=30)
@@ -40,8 +41,10 @@ class QuestionUseCases:
     outbox: Outbox
     transaction: Transaction
 
-    async def list_all(self, caller: Identity, event_id: str) -> Sequence[Question]:
-        """Return all questions of an event.
+    async def list_all(
+        self, caller: Identity, event_id: str
+    ) -> tuple[Sequence[Question], Sequence[TicketType]]:
+        """Return all questions of an event, and the ticket types that they can be limited to.
 
         Raises:
             ForbiddenError: the caller did not create the event.
@@ -49,7 +52,7 @@ class QuestionUseCases:
         """
         event = await get_event(self.events, event_id, caller.user_id)
         event.check_seller(caller.user_id)
-        return event.questions
+        return event.questions, await self.ticket_types.list_by_event(event_id)
 
     async def replace_all(
         self, caller: Identity, event_id: str, wanted: Sequence[Question]

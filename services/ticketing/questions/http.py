@@ -86,6 +86,19 @@ class QuestionList(View, frozen=True):
     items: Annotated[list[QuestionView], about("Up to 10 questions.")]
 
 
+class QuestionTypeView(View, frozen=True):
+    """A ticket type or a table zone that a question can be limited to."""
+
+    id: Annotated[str, about("ID of the ticket type.")]
+    name: Annotated[str, about("Name of the ticket type.")]
+
+
+class QuestionSettings(QuestionList, frozen=True):
+    """All checkout questions of an event."""
+
+    ticket_types: Annotated[list[QuestionTypeView], about("The event's current ticket types.")]
+
+
 class QuestionController(Controller):
     """The checkout questions of one event."""
 
@@ -103,9 +116,11 @@ class QuestionController(Controller):
     )
     async def list_all(
         self, event_id: FromPath[str], caller: Caller, questions: Questions
-    ) -> QuestionList:
+    ) -> QuestionSettings:
         """Return all questions to the event's creator."""
-        return QuestionList(list(map(question_view, await questions.list_all(caller, event_id))))
+        items, types = await questions.list_all(caller, event_id)
+        type_views = [QuestionTypeView(item.id, item.name) for item in types]
+        return QuestionSettings(list(map(question_view, items)), type_views)
 
     @put(
         "/questions",
