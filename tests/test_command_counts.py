@@ -131,7 +131,8 @@ async def fewest(count: Callable[[], Awaitable[Commands]]) -> Commands:
         (uncached_read, 1, 0),
         (like, 31, 3),
         # Two of these commands acquire and release the lock of the event's sales.
-        (sale, 42, 4),
+        # Two check the barred list, because the test's token has no email address.
+        (sale, 44, 4),
         (quote, 2, 0),
         # Up to three of these commands store webhook events, if the refund is sent quickly.
         (ticket_return, 45, 4),

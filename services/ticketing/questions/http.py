@@ -167,7 +167,9 @@ class QuestionController(Controller):
 
 ROUTES = (QuestionController,)
 PARAMETERS: Parameters = {
-    "ticketTypeIds": described("IDs of ticket types, separated by commas.", EXAMPLE_TYPE)
+    "ticketTypeIds": described(
+        "IDs of ticket types, separated by commas.", EXAMPLE_TYPE, maxLength=MAX_LIST_LENGTH
+    )
 }
 
 

@@ -16,6 +16,7 @@ from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.orders import Order, Ticket
 from services.ticketing.core.domain.refund_policies import Tier
 from services.ticketing.transfers.application import transfers as use_cases
+from services.ticketing.transfers.application.transfers import Attendee
 from ticketing import fakes
 from ticketing.money_harness import CLUB, URL, Platform, as_user, drain, platform
 
@@ -29,7 +30,9 @@ async def offer(platform: Platform, sender_id: str, ticket_id: str) -> str:
 
 
 async def accept(platform: Platform, recipient_id: str, token: str) -> None:
-    await platform.pod.ticket_transfers.use_cases.accept(as_user(recipient_id), token, recipient_id)
+    await platform.pod.ticket_transfers.use_cases.accept(
+        as_user(recipient_id), token, Attendee(recipient_id)
+    )
 
 
 async def give(platform: Platform, sender_id: str, recipient_id: str, ticket_id: str) -> None:
