@@ -67,7 +67,10 @@ const OUTCOME_KEYS: Partial<Record<Kind, Record<string, Key>>> = {
   "ticket-received": { reinstated: "notifications.ticket-reinstated" },
   "transfer-accepted": { returnable: "notifications.ticket-returnable" },
   "payment-failed": { "called-off": "notifications.reservation-cancelled" },
-  "order-refunded": { resold: "notifications.resold-refund" },
+  "order-refunded": {
+    resold: "notifications.resold-refund",
+    "no-show": "notifications.table-released",
+  },
   "resale-updated": { resold: "notifications.resold", unsold: "notifications.unsold" },
   "waiting-list-updated": {
     "offer-expired": "notifications.offer-expired",

@@ -4,6 +4,7 @@ import { body, ticketing } from "@/api/client";
 import { takeEmbeddedResponse, takePlaceholder } from "@/api/embeddedResponses";
 import type { components } from "@/api/types/ticketing";
 import { soldCount } from "@/ticketing/soldCount";
+import { useZones } from "@/ticketing/tables/zones";
 import { isPaid } from "@/ticketing/ticketStatus";
 import type { Order, Ticket, TicketType } from "@/ticketing/types";
 import { userId } from "@/users/session";
@@ -44,10 +45,14 @@ export function useSaleTerms(eventId: () => string) {
 /** Returns `sold(typeId?)`, which counts an event's paid tickets of one type or of all types. */
 export function useSoldCount(eventId: () => string) {
   const { data, refetch } = useTicketTypes(eventId);
+  const terms = useSaleTerms(eventId);
+  const zones = useZones(() => (terms.data.value?.hasTables ? eventId() : ""));
+  const tableGuests = () =>
+    (zones.data.value ?? []).reduce((sum, { bookedGuests }) => sum + bookedGuests, 0);
   const sold = (typeId?: string) =>
     (data.value ?? [])
       .filter(({ id }) => typeId === undefined || id === typeId)
-      .reduce((sum, type) => sum + soldCount(type), 0);
+      .reduce((sum, type) => sum + soldCount(type), typeId === undefined ? tableGuests() : 0);
   return { sold, refetch };
 }
 

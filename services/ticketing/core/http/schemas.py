@@ -311,7 +311,7 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
         payment_failed=order.has_failed_payment or None,
         is_disputed=bool(order.payment.disputed) or None,
         tickets=[ticket_view((order, item)) for item in order.tickets],
-        table=table_booking_view(order),
+        table=table_booking_view(order, order.table) if order.table else None,
         event_title=order.checkout.title,
         buyer_name=(order.tickets[0].attendee_name if order.guest_buyer else buyer.name) or None,
         guest_email=order.guest_buyer.email
@@ -378,8 +378,8 @@ def ticket_view(
         is_used_without_code=(ticket.status == "USED" and door_state(ticket).without_code) or None,
         is_transferred=ticket.holder_id is not None or None,
         is_holder_deleted=ticket.holder_id == DELETED_USER_ID or None,
-        table=table_seat_view(order),
         confirmed_age=ticket.confirmed_age,
+        table=table_seat_view(order, order.table) if order.table else None,
         generation=ticket.generation,
         code=entry_codes.qr_url if entry_codes else None,
         short_code=entry_codes.short_code if entry_codes else None,

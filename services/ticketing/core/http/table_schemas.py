@@ -7,7 +7,7 @@ from msgspec.structs import asdict
 from services.kit.http.schemas import View, about
 from services.ticketing.core.domain import table_bookings
 from services.ticketing.core.domain.orders import Order
-from services.ticketing.core.domain.zones import BookingState
+from services.ticketing.core.domain.zones import BookingState, TableBooking
 from services.ticketing.core.http.money_schemas import MoneyView, money
 
 ZoneName = Annotated[str, about("Name of the zone.")]
@@ -40,11 +40,8 @@ class TableBookingView(TableSeatView, frozen=True, kw_only=True):
     minimum_spend: Annotated[MoneyView, about("What the party must consume at the table.")]
 
 
-def table_seat_view(order: Order) -> TableSeatView | None:
+def table_seat_view(order: Order, booking: TableBooking) -> TableSeatView:
     """Convert an order's table booking for the holder of a ticket."""
-    booking = order.table
-    if booking is None:
-        return None
     has_arrived = table_bookings.has_arrived(order)
     return TableSeatView(
         zone_id=booking.zone_id,
@@ -56,14 +53,10 @@ def table_seat_view(order: Order) -> TableSeatView | None:
     )
 
 
-def table_booking_view(order: Order) -> TableBookingView | None:
+def table_booking_view(order: Order, booking: TableBooking) -> TableBookingView:
     """Convert an order's table booking for its buyer or the organizer."""
-    booking = order.table
-    seat = table_seat_view(order)
-    if booking is None or seat is None:
-        return None
     return TableBookingView(
-        **asdict(seat),
+        **asdict(table_seat_view(order, booking)),
         rate_name=booking.rate.name,
         price=money(booking.price, order.currency),
         deposit=money(table_bookings.deposit(order), order.currency),

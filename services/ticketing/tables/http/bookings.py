@@ -46,7 +46,7 @@ class TablePartyView(View, frozen=True, kw_only=True):
     name: Annotated[str, about("Name on the buyer's first ticket. Empty if it is not available.")]
     entered_guests: Annotated[int, about("Number of guests who have been checked in.")]
     can_reinstate: Annotated[bool, about("Whether an arrival would restore cancelled tickets.")]
-    booking: Annotated[TableBookingView | None, about("The booking. It is always present.")]
+    booking: Annotated[TableBookingView, about("The table, the state and the amounts.")]
 
 
 class TablePartyPage(CursorPage[TablePartyView], frozen=True, kw_only=True):
@@ -152,5 +152,5 @@ def _view(order: Order) -> TablePartyView:
         name=host.attendee_name,
         entered_guests=sum(bool(item.used_at) or has_entered(item) for item in order.tickets),
         can_reinstate=domain.can_reinstate(order),
-        booking=table_booking_view(order),
+        booking=table_booking_view(order, domain.booking_of(order)),
     )

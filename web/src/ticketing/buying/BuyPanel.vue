@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** An event's ticket types with their quantities, and the link to the checkout. */
-import { computed } from "vue";
+import { computed, defineAsyncComponent } from "vue";
 import type { Event } from "@/events/queries";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
@@ -30,9 +30,10 @@ import { userId } from "@/users/session";
 
 const { event } = defineProps<{ event: Event }>();
 
+const ZoneOffers = defineAsyncComponent(() => import("@/ticketing/tables/ZoneOffers.vue"));
 const { query, promo, publicTypes, types } = useBuyerTicketTypes(() => event.eventId);
 const promotion = usePromotion();
-const { data: terms } = useSaleTerms(() => (types.value.length ? event.eventId : ""));
+const { data: terms } = useSaleTerms(() => event.eventId);
 const isOrganizer = computed(() =>
   [event.creatorId, ...event.collaboratorIds].includes(userId.value),
 );
@@ -106,6 +107,7 @@ const hasHold = computed(() => heldItems(event.eventId).length > 0);
         :ticket-types="publicTypes"
         :is-main-action="!onSale.length && !hasHold"
       />
+      <ZoneOffers v-if="terms?.hasTables" :event-id="event.eventId" :can-book="!isOrganizer" />
       <template v-if="paidType">
         <CurrencyChoice :event-currency="paidType.currency" />
         <EventRefundPolicy :event-id="event.eventId" />

@@ -27,6 +27,7 @@ import { forgetGuestBuyer, useGuestBuyer } from "@/ticketing/guest-checkout/stor
 import { MAX_TICKETS, maxQuantity, typeName, type BuyerTicketType } from "@/ticketing/offers";
 import CurrencyChoice from "@/ticketing/prices/CurrencyChoice.vue";
 import EventRefundPolicy from "@/ticketing/prices/EventRefundPolicy.vue";
+import { partyItems, type Party } from "@/ticketing/tables/party";
 import type { TicketType } from "@/ticketing/types";
 import { useActiveEntries } from "@/ticketing/waiting-list/queries";
 import { session, signOut, userId } from "@/users/session";
@@ -34,10 +35,17 @@ import TermsNotice from "@/users/sign-in/TermsNotice.vue";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
 
-const { eventId, types, promo } = defineProps<{
+const {
+  eventId,
+  types,
+  promo,
+  party = undefined,
+} = defineProps<{
   eventId: string;
   types: BuyerTicketType[];
   promo: PromoCodeState;
+  /** The party of a table. It decides the tickets, and has no cart and no promo code. */
+  party?: Party;
 }>();
 const emit = defineEmits<{ changed: [] }>();
 
@@ -54,6 +62,11 @@ const payButton = useTemplateRef("payButton");
 const refundPolicy = useTemplateRef<InstanceType<typeof EventRefundPolicy>>("refundPolicy");
 const defaults = defaultItems(types);
 const items = useSelection(eventId, structuredClone(defaults));
+watch(
+  () => party,
+  () => party && (items.value = partyItems(party, items.value)),
+  { immediate: true },
+);
 const isSubmitted = ref(false);
 const isWaiting = ref(false);
 const currency = computed(() => types[0]?.currency ?? "USD");
@@ -73,6 +86,7 @@ const hasMainButton = computed(
 );
 const promotion = usePromotion();
 const code = computed(() => {
+  if (party) return undefined;
   // A code no longer passes the check if the buyer's own hold has its last use.
   const hold = currentHold(eventId);
   const heldCode = hold?.promotion?.code;
@@ -89,7 +103,13 @@ const pricing = useQuote(
 const { quote, total, reserved } = pricing;
 
 const submitLabel = computed(() =>
-  t(items.value.length && !total.value ? "ticketing.getFree" : "ticketing.pay"),
+  t(
+    items.value.length && !total.value
+      ? party
+        ? "tables.book"
+        : "ticketing.getFree"
+      : "ticketing.pay",
+  ),
 );
 
 const { mutate, error, isLoading, reset } = useMutation({
@@ -117,7 +137,7 @@ const { mutate, error, isLoading, reset } = useMutation({
 const cart = useCart(eventId, {
   // An unpaid order or a waiting list offer already holds the tickets.
   items: () =>
-    currentHold(eventId) || heldItems(eventId).length || types.some(({ offer }) => offer)
+    party || currentHold(eventId) || heldItems(eventId).length || types.some(({ offer }) => offer)
       ? []
       : items.value,
   code: () => code.value,
@@ -242,7 +262,7 @@ async function pay(): Promise<void> {
   <ConsentBoxes v-if="hasTickets && hasConsentFirst" :event-id="eventId" />
   <form :id="formId" ref="form" class="panel stack" novalidate @submit.prevent="userId && pay()">
     <h2 class="unseen">{{ t("ticketing.title") }}</h2>
-    <ul class="offers">
+    <ul v-if="!party" class="offers">
       <TicketOffer v-for="type in offered" :key="type.id" :type="type" :reserved="reserved">
         <QuantityField
           v-if="maxQuantity(type) || count(type)"
@@ -256,7 +276,7 @@ async function pay(): Promise<void> {
     </ul>
     <AttendeeNames v-if="items.length" v-model="items" :types="types" />
     <PromoCodeField
-      v-if="!reserved?.promoCode || promo.benefit.value"
+      v-if="!party && (!reserved?.promoCode || promo.benefit.value)"
       :promo="promo"
       :has-hold="heldItems(eventId).length > 0"
     />

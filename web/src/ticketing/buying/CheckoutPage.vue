@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The checkout page of an event. */
-import { computed, ref } from "vue";
+import { computed, defineAsyncComponent, ref } from "vue";
 import { useRoute } from "vue-router";
 import { useEvent } from "@/events/queries";
 import { eventRoute } from "@/events/routes";
@@ -24,7 +24,9 @@ import PurchaseLayout from "@/ticketing/tickets/PurchaseLayout.vue";
 import WaitingListPanel from "@/ticketing/waiting-list/WaitingListPanel.vue";
 import { restoreSession, userId } from "@/users/session";
 
-const id = String(useRoute().params.id);
+const TableCheckout = defineAsyncComponent(() => import("@/ticketing/tables/TableCheckout.vue"));
+const route = useRoute();
+const id = String(route.params.id);
 const eventQuery = useEvent(() => id);
 const { query, promo, publicTypes, types, refetch } = useBuyerTicketTypes(() => id);
 useRememberedRef(() => eventQuery.data.value?.creatorId);
@@ -62,7 +64,11 @@ void restoreSession().then(() => (isSessionKnown.value = true));
         <template v-else>
           <OwnTickets :event-id="id" />
           <UnpaidOrder :key="userId" :event-id="id" />
-          <QueryResult :query="query">
+          <template v-if="route.query.zone">
+            <TableCheckout :event="event" :promo="promo" />
+            <SellerDetails :organization-id="event.creatorId" />
+          </template>
+          <QueryResult v-else :query="query">
             <OtherHolds :event-id="id" :types="types" />
             <p v-if="offered.length < types.length" class="notice" role="alert">
               {{ t("ticketing.paidSalesStopped") }}

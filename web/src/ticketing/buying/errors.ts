@@ -11,6 +11,7 @@ const BY_CODE: Record<string, Key> = {
   "price-changed": "ticketing.priceChanged",
   "policy-changed": "ticketing.policyChanged",
   "paid-meanwhile": "ticketing.paidMeanwhile",
+  "table-limit": "tables.limit",
   "too-many-unpaid": "ticketing.tooManyUnpaid",
   "sale-not-started": "ticketing.availabilityChanged",
   "sale-ended": "ticketing.availabilityChanged",

@@ -39,8 +39,14 @@ export function usePassedOnCode() {
 }
 
 /** Returns the URL of an event's checkout. `site` is the origin with the language prefix. */
-export function checkoutUrl(site: string, eventId: string, promotion: Promotion): string {
+export function checkoutUrl(
+  site: string,
+  eventId: string,
+  promotion: Promotion,
+  query: Record<string, string> = {},
+): string {
   const url = new URL(`${site}/events/${eventId}/tickets`);
+  url.search = new URLSearchParams(query).toString();
   for (const name of ["code", "ref", "source", "campaign"] as const) {
     if (promotion[name]) url.searchParams.set(name, promotion[name]);
   }

@@ -18,6 +18,7 @@ import { checkoutUrl, type Promotion } from "@/ticketing/buying/promotion";
 import { bearer, cancelGuestOrder, guestApi } from "@/ticketing/guest-checkout/api";
 import { rememberOrder } from "@/ticketing/guest-checkout/deviceOrders";
 import { forgetGuestBuyer, loadGuestBuyer } from "@/ticketing/guest-checkout/storage";
+import { isTable, tableQuery } from "@/ticketing/tables/party";
 import { session, userId } from "@/users/session";
 
 export type Item = components["schemas"]["ItemInput"];
@@ -203,6 +204,8 @@ export async function resumePayment(eventId: string, hold: Hold): Promise<string
 /** Completes a new attempt. A guest buyer without a confirmed address cannot order without a cart. */
 async function withCart(eventId: string, attempt: Attempt): Promise<Attempt> {
   const isUnconfirmed = !userId.value && !guestToken();
+  if (isUnconfirmed && isTable(attempt.items))
+    throw new ApiError(403, "table", "", "confirmation-required");
   const getCart = isUnconfirmed ? fillCart : keepCartIfMatching;
   const cart = await getCart(eventId, attempt.items, attempt.promotion?.code);
   return { ...attempt, language: language.value, cartToken: cart?.token, isUnconfirmed };
@@ -299,7 +302,7 @@ function sendCheckout(
     cartToken,
     optIns: optIns.value.length ? optIns.value.map(({ token }) => token) : undefined,
     items: items.map((item) => ({ ...item, attendeeName: item.attendeeName || buyerName() })),
-    cancelUrl: checkoutUrl(site, eventId, promotion),
+    cancelUrl: checkoutUrl(site, eventId, promotion, tableQuery(items)),
   };
   if (userId.value) {
     const successUrl = `${site}/orders/{ORDER_ID}/confirmation`;

@@ -8,6 +8,7 @@ import {
   type Item,
 } from "@/ticketing/buying/purchase";
 import { maxQuantity, type BuyerTicketType } from "@/ticketing/offers";
+import { isTable } from "@/ticketing/tables/party";
 import { userId } from "@/users/session";
 
 /**
@@ -49,7 +50,10 @@ export function usePreselection(eventId: string, types: () => BuyerTicketType[])
   const key = visitorSelectionKey(eventId);
   const chosen = ref(tabStorage.getJson<Item[]>(key));
   return computed({
-    get: () => chosen.value ?? loadPurchase(eventId)?.items ?? defaultItems(types()),
+    get: () => {
+      const items = chosen.value ?? loadPurchase(eventId)?.items;
+      return items && !isTable(items) ? items : defaultItems(types());
+    },
     set: (items) => {
       chosen.value = items;
       tabStorage.setItem(key, JSON.stringify(items));

@@ -62,7 +62,11 @@ watch(state, (newState) => {
         </p>
         <RouterLink
           v-else-if="state === 'failed' || state === 'expired'"
-          :to="{ name: 'checkout', params: { id: order.eventId }, query: promotionOfOrder(order) }"
+          :to="{
+            name: 'checkout',
+            params: { id: order.eventId },
+            query: { ...promotionOfOrder(order), zone: order.table?.zoneId },
+          }"
           class="button main"
         >
           {{ t("retry") }}

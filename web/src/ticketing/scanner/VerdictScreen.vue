@@ -15,6 +15,7 @@ const emit = defineEmits<{ close: [] }>();
       <h2>{{ result.title }}</h2>
       <p v-if="result.subject" class="subject">{{ result.subject }}</p>
       <p v-if="result.reason" class="reason strong">{{ result.reason }}</p>
+      <p v-if="result.table" class="reason">{{ result.table }}</p>
       <p v-if="result.isOffline">{{ t("scanner.decidedOffline") }}</p>
     </div>
     <div class="stack small actions">

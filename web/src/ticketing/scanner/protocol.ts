@@ -27,6 +27,16 @@ export interface Whereabouts {
   gateId?: string;
 }
 
+/** The booking of a guest at a table. The balance is in major units, and 0 once it is paid. */
+export interface TableBooking {
+  orderId: string;
+  zoneName: string;
+  tableName?: string;
+  partySize: number;
+  balanceDue: { amount: number; currency: string };
+  isNoShow?: boolean;
+}
+
 export interface Ticket extends Whereabouts {
   id: string;
   typeId: string;
@@ -38,6 +48,7 @@ export interface Ticket extends Whereabouts {
   revoked?: Revocation;
   /** The guest list's cut-off. */
   validUntil?: number;
+  table?: TableBooking;
   /** Only lead devices receive `name`, `group` and `isGuest`. */
   name?: string;
   /** Equal for the tickets of an order that has several. */

@@ -1,12 +1,14 @@
 /** Turns the outcome of a scan into the colour, icon and text that door staff see. */
 import type { Icon } from "@/kit/components/AppIcon.vue";
 import { locale, t } from "@/kit/language";
+import { formatMoney } from "@/kit/money";
 import { parseShortCode } from "@/ticketing/check-in/ticketCode";
 import { typeName } from "@/ticketing/offers";
 import type { Tone } from "@/ticketing/scanner/feedback";
 import type { Config, EventSummary, Ticket, Verdict } from "@/ticketing/scanner/protocol";
 import { assignedGate, gatesFor } from "@/ticketing/scanner/rules";
 import type { Outcome } from "@/ticketing/scanner/scanning";
+import { seatLabel } from "@/ticketing/tables/seat";
 
 export interface Result {
   tone: Tone;
@@ -15,6 +17,8 @@ export interface Result {
   /** The attendee's name and the ticket type, as far as the device knows them. */
   subject?: string;
   reason?: string;
+  /** The table of the guest, and what the party still has to pay. */
+  table?: string;
   isOffline?: boolean;
 }
 
@@ -37,7 +41,11 @@ export function describeOutcomes(config: Config, outcomes: [Outcome, ...Outcome[
 function describeOutcome(config: Config, outcome: Outcome): Result {
   const { verdict, ticket, request, scan } = outcome;
   const subject = [ticket?.name, ticket && ticketTypeName(config, ticket)].filter(Boolean);
-  const common = { subject: subject.join(" · "), isOffline: !scan.input.isOnline };
+  const common = {
+    subject: subject.join(" · "),
+    table: describeTable(ticket),
+    isOffline: !scan.input.isOnline,
+  };
   if (verdict === "accepted") {
     const age = config.event.minimumAge;
     const reason = age ? t("door.minimumAge", { age }) : undefined;
@@ -55,6 +63,15 @@ function describeOutcome(config: Config, outcome: Outcome): Result {
   }
   const title = t(verdict === "other-event" ? "scanner.otherEvent" : "ticketing.verdict.refused");
   return { ...rejection, tone: "bad", icon: "cross", title };
+}
+
+function describeTable(ticket: Ticket | undefined): string | undefined {
+  const table = ticket?.table;
+  if (!table) return undefined;
+  if (table.isNoShow) return t("tables.noShowVerdict");
+  const { amount, currency } = table.balanceDue;
+  const balance = amount && `${t("tables.balanceDue")} ${formatMoney(amount, currency)}`;
+  return [seatLabel(table), balance].filter(Boolean).join(" · ");
 }
 
 /** Returns whether this gate admitted the ticket within the last minute. */

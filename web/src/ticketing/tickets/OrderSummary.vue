@@ -4,6 +4,7 @@ import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { typeName } from "@/ticketing/offers";
 import PriceBreakdown from "@/ticketing/prices/PriceBreakdown.vue";
+import TableSummary from "@/ticketing/tables/TableSummary.vue";
 import { ticketStatusLabel } from "@/ticketing/ticketStatus";
 import type { Order, Ticket } from "@/ticketing/types";
 
@@ -20,12 +21,13 @@ function describe(ticket: Ticket): string {
 <template>
   <section class="panel stack">
     <h2>{{ t("confirmation.summary") }}</h2>
+    <TableSummary v-if="order.table" :booking="order.table" :event-id="order.eventId" />
     <div v-for="ticket in order.tickets" :key="ticket.id" class="row apart">
       <div>
         <p>{{ typeName(ticket.type) }}</p>
         <p class="quiet small">{{ describe(ticket) }}</p>
       </div>
-      <p class="number">{{ formatPrice(ticket.price) }}</p>
+      <p v-if="!order.table" class="number">{{ formatPrice(ticket.price) }}</p>
     </div>
     <div class="total">
       <p class="row apart strong">

@@ -99,7 +99,12 @@ function confirm(): void {
           </p>
           <p class="quiet">{{ t("returns.warning") }} {{ t("returns.paymentMethod") }}</p>
         </template>
-        <p v-else-if="isNotRefundable(error)">{{ t("returns.notRefundable") }}</p>
+        <p v-else-if="isNotRefundable(error)">
+          {{ t("returns.notRefundable") }}
+          <template v-if="tickets.some(({ table }) => table)">{{
+            t("tables.returnWhole")
+          }}</template>
+        </p>
         <p v-else-if="error" class="row apart">
           {{ t("returns.quoteUnavailable") }}
           <button type="button" class="button" @click="refetch">{{ t("retry") }}</button>

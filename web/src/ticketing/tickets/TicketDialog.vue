@@ -6,6 +6,7 @@ import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
 import { typeName } from "@/ticketing/offers";
+import TableSeat from "@/ticketing/tables/TableSeat.vue";
 import { ensureTicketCached } from "@/ticketing/tickets/offlineCache";
 import TicketCode from "@/ticketing/tickets/TicketCode.vue";
 import TicketGate from "@/ticketing/tickets/TicketGate.vue";
@@ -61,6 +62,7 @@ function next(): void {
       <div class="words" aria-live="polite">
         <p class="name">{{ ticket.attendeeName }}</p>
         <p class="strong">{{ typeName(ticket.type) }}</p>
+        <TableSeat v-if="ticket.table" :seat="ticket.table" :event="event" />
         <TicketGate :key="ticket.id" :ticket-id="ticket.id" :holder-id="ticket.userId" />
         <p v-if="event">{{ formatDay(event) }} · {{ formatTimeRange(event) }}</p>
         <p v-if="event">{{ formatVenue(event) }}</p>

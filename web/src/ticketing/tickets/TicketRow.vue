@@ -7,6 +7,7 @@ import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
 import { typeName } from "@/ticketing/offers";
 import { useSaleTerms, useTicketTypes } from "@/ticketing/queries";
+import TableSeat from "@/ticketing/tables/TableSeat.vue";
 import ReturnTicket from "@/ticketing/tickets/ReturnTicket.vue";
 import { isUnused, ticketStatusLabel } from "@/ticketing/ticketStatus";
 import { useSentTransfers } from "@/ticketing/transfers/queries";
@@ -86,6 +87,7 @@ const note = computed(() => {
         <span class="unseen">{{ ticket.attendeeName }}</span>
       </button>
     </div>
+    <TableSeat v-if="ticket.table" :seat="ticket.table" :event="event" />
     <p v-if="note" class="notice small">{{ note }}</p>
     <div v-if="showsTransfer || showsResale || showsReturn || showsRefund" class="row small">
       <TransferTicket v-if="showsTransfer" :ticket="ticket" :transfer="transfer" />

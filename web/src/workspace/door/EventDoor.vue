@@ -12,16 +12,26 @@ import OverrideList from "@/workspace/door/OverrideList.vue";
 import { useDoorRules } from "@/workspace/door/queries";
 import RulesForm from "@/workspace/door/RulesForm.vue";
 import { useQueryParameter, type OrganizedEvent } from "@/workspace/eventFilter";
+import BookingList from "@/workspace/tables/BookingList.vue";
 
 const { event } = defineProps<{ event: OrganizedEvent }>();
 
-const TABS = ["live", "guests", "complimentary-tickets", "devices", "overrides", "rules"] as const;
+const TABS = [
+  "live",
+  "guests",
+  "complimentary-tickets",
+  "tables",
+  "devices",
+  "overrides",
+  "rules",
+] as const;
 
 const rules = useDoorRules(event.eventId);
 const requestedTab = useQueryParameter("tab");
 const scope = computed(() => ({ eventId: event.eventId, timeZone: event.timeZone ?? "UTC" }));
 // Guests use the ticket stock and the rules can end the sale, so both belong to the creator.
 function isAllowed(name: (typeof TABS)[number]): boolean {
+  if (name === "tables") return event.isCreator;
   if (name === "complimentary-tickets") return event.isCreator && can("edit-events");
   return (name !== "guests" && name !== "rules") || event.isCreator;
 }
@@ -46,6 +56,7 @@ const tab = computed(() => tabs.value.find((name) => name === requestedTab.value
     <GuestReservations :event-id="event.eventId" />
     <GuestList :key="tab" v-bind="scope" :kind="tab" />
   </template>
+  <BookingList v-else-if="tab === 'tables'" :event="event" />
   <OverrideList v-else-if="tab === 'overrides'" v-bind="scope" />
   <QueryResult v-else v-slot="{ data }" :query="rules">
     <LiveView v-if="tab === 'live'" v-bind="scope" :rules="data" />

@@ -8,6 +8,7 @@ import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import { typeName } from "@/ticketing/offers";
 import { useTicketTypes } from "@/ticketing/queries";
+import { useZones } from "@/ticketing/tables/zones";
 import { errorText } from "@/workspace/door/errors";
 import { eventParams, useRefresh, type DoorRules } from "@/workspace/door/queries";
 import { MAX_GATES, toDraft, toRules, typesWithoutGate } from "@/workspace/door/rules";
@@ -22,9 +23,14 @@ const { eventId, timeZone, rules } = defineProps<{
 const REENTRY = ["never", "after-check-out", "free"] as const;
 
 const draft = reactive(toDraft(rules, timeZone));
-const { data: types } = useTicketTypes(() => eventId);
+const { data: ticketTypes } = useTicketTypes(() => eventId);
+const { data: zones } = useZones(() => eventId);
+const types = computed(() => [
+  ...(ticketTypes.value ?? []),
+  ...(zones.value ?? []).map(({ id, name }) => ({ id, type: name })),
+]);
 const unassignedTypes = computed(() =>
-  typesWithoutGate(types.value ?? [], draft.gates)
+  typesWithoutGate(types.value, draft.gates)
     .map(({ type }) => typeName(type))
     .join(", "),
 );
@@ -52,7 +58,7 @@ function addGate(): void {
       <FormField v-slot="{ bind }" :label="t('door.gateName')">
         <input v-model.trim="gate.name" v-bind="bind" maxlength="60" required autocomplete="off" />
       </FormField>
-      <fieldset v-if="types?.length" class="stack small">
+      <fieldset v-if="types.length" class="stack small">
         <legend>{{ t("door.gateTypes") }}</legend>
         <label v-for="type in types" :key="type.id" class="row small">
           <input v-model="gate.typeIds" type="checkbox" :value="type.id" />

@@ -15,6 +15,7 @@ import OrderDocuments from "@/ticketing/orders/OrderDocuments.vue";
 import { useReleaseHold, useRetryRefund } from "@/ticketing/orders/orders";
 import PriceBreakdown from "@/ticketing/prices/PriceBreakdown.vue";
 import { useOrder } from "@/ticketing/queries";
+import TableSummary from "@/ticketing/tables/TableSummary.vue";
 import type { Order } from "@/ticketing/types";
 import OrderRefund from "@/workspace/orders/OrderRefund.vue";
 import OrderStatus from "@/workspace/orders/OrderStatus.vue";
@@ -128,6 +129,7 @@ const isSuspended = useIsOrganizerSuspended();
       </dl>
       <section class="panel stack">
         <h2>{{ t("orders.ticketCount", { count: data.tickets.length }) }}</h2>
+        <TableSummary v-if="data.table" :booking="data.table" :event-id="data.eventId" />
         <ul class="tickets">
           <li v-for="ticket in data.tickets" :key="ticket.id" class="row apart">
             <div>

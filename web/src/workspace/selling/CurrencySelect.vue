@@ -5,6 +5,7 @@ import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { usePaymentSettings } from "@/workspace/payouts/queries";
 
+const { hint = undefined } = defineProps<{ hint?: string }>();
 const currency = defineModel<string>({ required: true });
 
 const { data: settings } = usePaymentSettings();
@@ -18,7 +19,11 @@ watchEffect(() => {
 </script>
 
 <template>
-  <FormField v-slot="{ bind }" :label="t('editor.currency')" :hint="t('standing.currencyHint')">
+  <FormField
+    v-slot="{ bind }"
+    :label="t('editor.currency')"
+    :hint="hint ?? t('standing.currencyHint')"
+  >
     <select v-model="currency" v-bind="bind" required>
       <option v-for="code in options" :key="code">{{ code }}</option>
     </select>

@@ -14,6 +14,7 @@ import PromoterList from "@/workspace/selling/promoters/PromoterList.vue";
 import SaleSettings from "@/workspace/selling/SaleSettings.vue";
 import { allowedTabs } from "@/workspace/selling/tabs";
 import WaitingList from "@/workspace/selling/WaitingList.vue";
+import ZoneList from "@/workspace/tables/ZoneList.vue";
 
 const { event } = defineProps<{ event: Pick<OrganizedEvent, "eventId" | "timeZone"> }>();
 
@@ -41,6 +42,9 @@ const isSuspended = useIsOrganizerSuspended();
   </div>
   <QueryResult v-if="tab === 'codes'" v-slot="{ data }" :query="types">
     <CodeList :scope="event.eventId" :time-zone="event.timeZone ?? 'UTC'" :types="data" />
+  </QueryResult>
+  <QueryResult v-else-if="tab === 'tables'" v-slot="{ data }" :query="types">
+    <ZoneList :event-id="event.eventId" :event-currency="data[0]?.currency" />
   </QueryResult>
   <PromoterList
     v-else-if="tab === 'promoters'"

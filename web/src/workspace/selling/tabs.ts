@@ -3,6 +3,7 @@ import { acting, can, type Permission } from "@/teams/acting";
 
 const TABS = [
   ["codes", "edit-events"],
+  ["tables", "edit-events"],
   ["promoters", "read-sales"],
   ["waiting-list", "read-orders"],
   ["settings", "edit-events"],
