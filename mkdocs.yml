@@ -63,6 +63,7 @@ nav:
           - guides/waiting-list.md
           - guides/promoters.md
           - guides/promo-codes.md
+          - guides/tables.md
           - guides/audience.md
           - guides/send-a-campaign.md
           - guides/sales-by-source.md
@@ -146,6 +147,7 @@ nav:
           - lifecycle/series.md
           - lifecycle/sources.md
           - lifecycle/suggestions.md
+          - lifecycle/tables.md
           - lifecycle/sale-alerts.md
           - lifecycle/tickets.md
           - lifecycle/transfers.md

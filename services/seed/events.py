@@ -110,6 +110,33 @@ class SellingTools(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     transfer_to: str = ""
 
 
+class TableRate(msgspec.Struct, frozen=True, forbid_unknown_fields=True, rename="camel"):
+    """What a table costs, with the field names of the API."""
+
+    name: str
+    price: float
+    included_guests: int
+    extra_guest_price: float = 0
+    minimum_spend: float = 0
+    deposit: float = 0
+
+
+class TableZone(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A table zone of a demo event.
+
+    Attributes:
+        tables: the smallest and the largest party, by table name.
+        parties: for how many guests each member books a table, at the first rate.
+    """
+
+    name: str
+    description: str
+    tables: dict[str, tuple[int, int]]
+    rates: tuple[TableRate, ...]
+    hold_minutes: int | None = None
+    parties: dict[str, int] = {}
+
+
 class Review(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A review with one to five stars, and the organizer's reply if there is one."""
 
@@ -165,6 +192,7 @@ class DemoEvent(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     message: dict[str, str] | None = None
     reviews: dict[str, Review] = {}
     door: Door | None = None
+    table_zones: tuple[TableZone, ...] = ()
     selling_tools: SellingTools | None = None
 
 

@@ -12,7 +12,17 @@ from typing import Any
 
 import httpx
 
-from services.seed import artists, artwork, audience, campaigns, door, interactions, sellers, series
+from services.seed import (
+    artists,
+    artwork,
+    audience,
+    campaigns,
+    door,
+    interactions,
+    sellers,
+    series,
+    tables,
+)
 from services.seed.api import Api, SeedError, Session
 from services.seed.conversations import CONVERSATIONS
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS, ORGANIZATIONS, PASSWORD, DemoAccount
@@ -229,6 +239,8 @@ class Seed:
             await door.set_up(self._api, event.door, event_id, self._sessions[event.organizer])
         if is_new and event.selling_tools:
             await SellingToolsSeed(sale, event.selling_tools).run()
+        if is_new:
+            await tables.set_up(sale)
         await series.set_up(self._api, event.title, event_id, self._sessions[event.organizer])
         if event.state == "cancelled":
             headers = await self._api.stepped_up(self._sessions[event.organizer])

@@ -12,7 +12,7 @@ from client import PASSWORD, eventually, local_date
 from in_process.backend import Backend, running
 from servers import Servers
 from services.kit.runtime.settings import load
-from services.seed import door, sellers
+from services.seed import door, sellers, tables
 from services.seed.api import Api, Session
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS
 from services.seed.events import DemoEvent, demo_events
@@ -183,6 +183,30 @@ async def test_selling_tools_seed_creates_promoter_sales_transfer_and_waiting_li
         return (totals["waitingEntries"], totals["offeredTickets"]) == (2, 1)
 
     await eventually(is_listed_ticket_offered)
+
+
+@pytest.mark.parametrize("mode", ["none"])
+async def test_tables_seeded_twice_have_each_booking_once(installation: Backend, api: Api) -> None:
+    (event,) = (event for event in demo_events() if event.table_zones)
+    (zone,) = event.table_zones
+    names = [event.organizer, *zone.parties]
+    people = {name: await installation.register(ACCOUNTS[name].role) for name in names}
+    sale = Sale(
+        api=api,
+        sessions={name: Session(person.id, person.auth) for name, person in people.items()},
+        event=event,
+        event_id=await installation.create_event(people[event.organizer]),
+        start=datetime.now(UTC),
+        settings=await sellers.load_settings(api),
+        can_charge=True,
+    )
+
+    for _ in range(2):
+        await tables.set_up(sale)
+
+    path = f"ticketing/events/{sale.event_id}/table-bookings"
+    parties = (await api.get(path, sale.sessions[event.organizer]))["items"]
+    assert [party["booking"]["partySize"] for party in parties] == list(zone.parties.values())
 
 
 @pytest.mark.parametrize("mode", ["none"])

@@ -72,7 +72,7 @@ WITHOUT_EFFECT = {"users PUT /organizations/{organization_id}/second-factor-poli
 # Lists of other people's names. Like a write or a download, reading one is audited.
 LISTS_OF_PEOPLE = re.compile(
     r"ticketing GET .*/(attendees|orders|guests|complimentary-tickets|waiting-list"
-    r"|scans|conflicts|overrides|contacts|bars)"
+    r"|scans|conflicts|overrides|contacts|bars|table-bookings)"
 )
 # The write routes of events and ticketing that are open to neither teams nor administrators.
 NOT_FOR_ORGANIZERS = re.compile(

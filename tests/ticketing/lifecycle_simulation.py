@@ -18,6 +18,7 @@ from ticketing.selling_simulation import PHASE_QUANTITY, SellingSimulation
 from ticketing.simulation_attendees import Attendees
 from ticketing.simulation_door import Entrance, Scanner
 from ticketing.simulation_rules import ENTRY, REFUND_RIGHT, Holding, Rules, Visit, rule
+from ticketing.simulation_tables import Tables
 from ticketing.stock_audit import check_stock
 
 POLICIES = (POLICY, (), (Tier(2, 80),))
@@ -43,6 +44,8 @@ WEIGHTS = {
     "change_price": 2,
     "resell_after_price_cut": 1,
     "switch_resale": 1,
+    "book_table": 2,
+    "miss_cut_off": 1,
     "move_after_transfer": 1,
     "refund_after_payout": 1,
     "suspend_organizer": 1,
@@ -70,6 +73,7 @@ class LifecycleSimulation(SellingSimulation):
         self.entrance = Entrance(platform)
         self.rules = Rules(self, self.entrance)
         self.attendees = Attendees(self, self.rules)
+        self.tables = Tables(self, self.rules)
 
     async def start(self) -> None:
         await super().start()
@@ -96,6 +100,7 @@ class LifecycleSimulation(SellingSimulation):
         await self.record_next_buyers()
         await self.rules.check()
         self.attendees.check_answers()
+        self.tables.check_seating()
         return was_possible
 
     async def close_books(self) -> bool:
@@ -234,6 +239,12 @@ class LifecycleSimulation(SellingSimulation):
 
     async def bar_holder(self) -> bool:
         return await self.attendees.bar_holder()
+
+    async def book_table(self) -> bool:
+        return await self.tables.book()
+
+    async def miss_cut_off(self) -> bool:
+        return await self.tables.miss_cut_off()
 
     async def switch_resale(self) -> bool:
         """Switch resale off, which returns the listed tickets. Mostly switch it on again."""

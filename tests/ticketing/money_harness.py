@@ -56,6 +56,7 @@ from services.ticketing.payments.gateways import stripe as stripe_gateway
 from services.ticketing.payments.gateways.stripe import StripePayments
 from services.ticketing.promoters.storage import MongoPromoters
 from services.ticketing.questions import wiring as questions_wiring
+from services.ticketing.tables import wiring as tables_wiring
 from services.ticketing.tickets.storage.keys import TicketKeys
 from services.ticketing.tickets.storage.revoked_codes import RevokedTicketCodes
 from services.ticketing.transfers import wiring as transfers_wiring
@@ -191,11 +192,15 @@ class Pod(UseCases):
             self.promo_codes.periods,
             door_wiring.build_event_follower(core),
             guest_list_wiring.build_event_follower(core),
+            tables_wiring.build_event_follower(core),
         ]
         self.barred_list = barred_list_wiring.build(core)
         self.bars = self.barred_list.checks
         self.wire_sales(provider)
         self.questions = questions_wiring.build(
+            core, order_writer=self.order_writer, ticket_types=self.selling
+        )
+        self.tables = tables_wiring.build(
             core, order_writer=self.order_writer, ticket_types=self.selling
         )
         self.waiting_list = waiting_list_wiring.build(

@@ -900,3 +900,49 @@ async def _request_sale_alert(scene: Scene, route_case: RouteCase) -> Call:
     path = route_case.path.format(event_id=scene.cached_ids["upcoming sale"])
     headers = await Buyer(scene.client).auth() if route_case.case == "with guest token" else {}
     return Call(path, {"json": {"language": "en"}}, headers=headers)
+
+
+ZONE = {
+    "tables": [{"name": "T1", "minParty": 1, "maxParty": 4}],
+    "rates": [{"name": "Bottle", "price": 100, "includedGuests": 4}],
+    "holdMinutes": 60,
+}
+
+
+async def _booked_zone(scene: Scene, *, fresh: bool) -> list[str]:
+    """Return the IDs of an event, of its zone, and of the order that has booked its table."""
+    if fresh or "booked zone" not in scene.cached_ids:
+        event_id, _ = await _type(scene, fresh=True)
+        path = f"/events/{event_id}/table-zones"
+        zone = await _call_as_owner(scene, "POST", path, {**ZONE, "name": "Terrace"})
+        rate_id = zone["rates"][0]["id"]
+        items = [{"ticketTypeId": zone["id"], "attendeeName": "Ada", "tableRateId": rate_id}]
+        checkout = await scene.client.checkout(scene.owner, zone["id"], items=items)
+        scene.cached_ids["booked zone"] = f"{event_id} {zone['id']} {checkout.json()['orderId']}"
+    return scene.cached_ids["booked zone"].split()
+
+
+@request("ticketing GET /events/{event_id}/table-zones")
+@request("ticketing GET /events/{event_id}/venue-table-zones")
+async def _list_zones(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene, route_case.case)
+    return Call(route_case.path.format(event_id=event_id))
+
+
+@request("ticketing POST /events/{event_id}/table-zones")
+async def _create_zone(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene, fresh=route_case.allowed)
+    return Call(route_case.path.format(event_id=event_id), {"json": {**ZONE, "name": "Terrace"}})
+
+
+@request("ticketing PUT /table-zones/{type_id}")
+@request("ticketing GET /events/{event_id}/table-bookings")
+@request("ticketing PUT /events/{event_id}/table-bookings/{order_id}/table")
+@request("ticketing PUT /events/{event_id}/table-bookings/{order_id}/cut-off")
+@request("ticketing PUT /events/{event_id}/table-bookings/{order_id}/arrival")
+async def _manage_tables(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, type_id, order_id = await _booked_zone(scene, fresh=route_case.allowed)
+    bodies = {"{type_id}": ZONE, "table": {"tableName": "T1"}, "cut-off": {"holdMinutes": 90}}
+    body = bodies.get(route_case.path.rpartition("/")[2])
+    path = route_case.path.format(event_id=event_id, type_id=type_id, order_id=order_id)
+    return Call(path, {"json": body} if body else {})

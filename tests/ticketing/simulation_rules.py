@@ -405,7 +405,7 @@ class Rules:
             period = WITHDRAWAL_PERIOD if is_upcoming else MIN_WITHDRAWAL_PERIOD
             if now < listing.moved_at + period:
                 return 100
-        if not is_upcoming:
+        if not is_upcoming or "table" in holding.order:  # A table is returned only as a whole.
             return None
         hours_left = (max(listing.start, sale.agreed_start) - now) / timedelta(hours=1)
         tiers = [tier for tier in sale.shown.refund_policy if hours_left > tier.hours_before]

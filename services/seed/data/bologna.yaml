@@ -198,6 +198,15 @@ events:
   tickets:
   - {name: Student, price: 7, quantity: 200, description: Show your student card at the door}
   - {name: General admission, price: 12, quantity: 250}
+  table_zones:
+  - name: DJ booths
+    description: Raised booths on both sides of the DJ, with table service
+    tables: {B1: [4, 10], B2: [4, 10], B3: [2, 6], B4: [2, 6]}
+    rates:
+    - {name: One bottle, price: 160, includedGuests: 4, extraGuestPrice: 20, deposit: 50}
+    - {name: Table only, price: 80, includedGuests: 6, extraGuestPrice: 12, minimumSpend: 200, deposit: 40}
+    hold_minutes: 120
+    parties: {selin: 6, pietro_g: 3}
   description: |
     Cumbia to warm up, old-school reggaeton at one, dembow until the lights come on. **Nico Candelazo** flies in from Valencia with a bag of his own edits.
 
