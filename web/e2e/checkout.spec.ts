@@ -9,8 +9,13 @@ test.use({ viewport: { width: 390, height: 2_000 }, serviceWorkers: "block" });
 test.setTimeout(90_000);
 
 const quantity = (page: Page) => page.locator("[inputmode=numeric]").first();
-const submit = (page: Page) =>
-  page.getByRole("button", { name: /Continue to payment|Get free tickets/ }).click();
+
+async function submit(page: Page): Promise<void> {
+  // Most demo events have a minimum age.
+  const age = page.getByRole("checkbox", { name: /at least \d+/ });
+  if (await age.count()) await age.check();
+  await page.getByRole("button", { name: /Continue to payment|Get free tickets/ }).click();
+}
 
 async function chooseTwoTickets(page: Page): Promise<void> {
   await visit(page, "visitor", "EVENT/tickets");

@@ -17,7 +17,7 @@ function hoursFromNow(hours: number): string {
 }
 
 /** Publishes an event whose doors are open, and returns its ID. */
-export async function createEvent(organizer: Page): Promise<string> {
+export async function createEvent(organizer: Page, fields: object = {}): Promise<string> {
   const event = JSON.stringify({
     creatorId: (await session(organizer)).id,
     status: "PUBLISHED",
@@ -26,6 +26,7 @@ export async function createEvent(organizer: Page): Promise<string> {
     date: hoursFromNow(3),
     endDate: hoursFromNow(9),
     timeZone: "Europe/Rome",
+    ...fields,
   });
   const buffer = await organizer.screenshot();
   const poster = { name: "poster.png", mimeType: "image/png", buffer };

@@ -28,6 +28,7 @@ import { MAX_TICKETS, maxQuantity, typeName, type BuyerTicketType } from "@/tick
 import CurrencyChoice from "@/ticketing/prices/CurrencyChoice.vue";
 import EventRefundPolicy from "@/ticketing/prices/EventRefundPolicy.vue";
 import { partyItems, type Party } from "@/ticketing/tables/party";
+import CheckoutQuestions from "@/ticketing/questions/CheckoutQuestions.vue";
 import type { TicketType } from "@/ticketing/types";
 import { useActiveEntries } from "@/ticketing/waiting-list/queries";
 import { session, signOut, userId } from "@/users/session";
@@ -60,6 +61,7 @@ const offered = computed(() =>
 const form = useTemplateRef("form");
 const payButton = useTemplateRef("payButton");
 const refundPolicy = useTemplateRef<InstanceType<typeof EventRefundPolicy>>("refundPolicy");
+const questions = useTemplateRef<InstanceType<typeof CheckoutQuestions>>("questions");
 const defaults = defaultItems(types);
 const items = useSelection(eventId, structuredClone(defaults));
 watch(
@@ -116,16 +118,21 @@ const { mutate, error, isLoading, reset } = useMutation({
   mutation: async () => {
     // The buyer can change the selection while the quote is loading.
     const selection = items.value;
+    const answers = questions.value?.read();
     const sentPromotion = { ...promotion.value, code: code.value };
     // A quote that arrives after the click may contain a policy that the buyer has not seen.
     const expectedRefundPolicy = total.value ? refundPolicy.value?.tiers : undefined;
     const expectedTotal = await pricing.confirmTotal();
     const shownTerms = { expectedTotal, expectedCurrency: currency.value, expectedRefundPolicy };
     const onWait = () => (isWaiting.value = true);
-    return withGuestFallbacks(() => buy(eventId, selection, onWait, shownTerms, sentPromotion));
+    return withGuestFallbacks(() =>
+      buy(eventId, selection, onWait, shownTerms, sentPromotion, answers),
+    );
   },
   onSuccess: (hold) => hold && location.assign(hold.url),
   onError: (failure) => {
+    if (failure instanceof ApiError && ["answers", "confirmedAge"].includes(failure.field))
+      void questions.value?.reload();
     if (!(failure instanceof ApiError && [404, 409].includes(failure.status))) return;
     emit("changed");
     pricing.refetch();
@@ -244,8 +251,11 @@ async function proceed(): Promise<void> {
 
 async function pay(): Promise<void> {
   isSubmitted.value = true;
+  await questions.value?.load();
   await nextTick();
-  const invalidField = form.value?.querySelector<HTMLElement>(".offers [aria-invalid]");
+  const invalidField = form.value?.querySelector<HTMLElement>(
+    ":is(.offers, .questions) [aria-invalid]",
+  );
   if (invalidField) invalidField.focus();
   else if (items.value.length && !isLoading.value) mutate();
 }
@@ -275,6 +285,13 @@ async function pay(): Promise<void> {
       </TicketOffer>
     </ul>
     <AttendeeNames v-if="items.length" v-model="items" :types="types" />
+    <CheckoutQuestions
+      ref="questions"
+      :event-id="eventId"
+      :items="items"
+      :types="types"
+      :shows-errors="isSubmitted"
+    />
     <PromoCodeField
       v-if="!party && (!reserved?.promoCode || promo.benefit.value)"
       :promo="promo"

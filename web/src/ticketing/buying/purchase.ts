@@ -19,6 +19,7 @@ import { bearer, cancelGuestOrder, guestApi } from "@/ticketing/guest-checkout/a
 import { rememberOrder } from "@/ticketing/guest-checkout/deviceOrders";
 import { forgetGuestBuyer, loadGuestBuyer } from "@/ticketing/guest-checkout/storage";
 import { isTable, tableQuery } from "@/ticketing/tables/party";
+import { forgetDraft, type Answers } from "@/ticketing/questions/answers";
 import { session, userId } from "@/users/session";
 
 export type Item = components["schemas"]["ItemInput"];
@@ -36,6 +37,7 @@ interface Selection {
 /** A selection as it was sent. A repeated request must send the same values. */
 interface Attempt extends Selection {
   promotion?: Promotion;
+  answers?: Answers;
   /** The name and email address of a guest buyer. */
   guest?: string;
   language?: string;
@@ -119,6 +121,7 @@ export function clearPurchase(eventId: string): void {
   if (userId.value) removeUserItem(storageKey(eventId));
   else tabStorage.removeItem(storageKey(eventId));
   forgetTicks(eventId);
+  forgetDraft(eventId);
   revision.value += 1;
 }
 
@@ -150,15 +153,19 @@ export async function buy(
   onWait: () => void,
   shownTerms?: ShownTerms,
   promotion: Promotion = {},
+  answers: Answers = {},
 ): Promise<Hold> {
   const { key, unconfirmed, hold } = saveSelection(eventId, items);
   const guest = userId.value ? undefined : describeGuest();
   const earlier = [unconfirmed, hold].find((candidate) => candidate?.key === key);
-  // Another code or guest needs a new order. Another `ref` or source does not.
+  // Another code, guest or answer needs a new order. Another `ref` or source does not.
   const hasLostToken = guest && earlier && !earlier.isUnconfirmed && !guestToken();
   const isChanged =
     earlier &&
-    (earlier.promotion?.code !== promotion.code || earlier.guest !== guest || hasLostToken);
+    (earlier.promotion?.code !== promotion.code ||
+      earlier.guest !== guest ||
+      hasLostToken ||
+      JSON.stringify(earlier.answers ?? {}) !== JSON.stringify(answers));
   let attempt = isChanged ? undefined : earlier;
   let attemptKey = isChanged ? crypto.randomUUID() : key;
   if (unconfirmed && unconfirmed.key !== attemptKey) {
@@ -173,7 +180,7 @@ export async function buy(
   savePurchase(eventId, { ...loadPurchase(eventId), items, key: attemptKey });
   for (let tries = 1; ; tries += 1) {
     try {
-      attempt ??= await withCart(eventId, { items, key: attemptKey, promotion, guest });
+      attempt ??= await withCart(eventId, { items, key: attemptKey, promotion, guest, answers });
       return await createCheckoutSession(eventId, attempt, shownTerms);
     } catch (error) {
       if (!(error instanceof ApiError) || tries === MAX_TRIES) throw error;
@@ -288,7 +295,7 @@ async function createCheckoutSession(
 
 function sendCheckout(
   eventId: string,
-  { items, key, promotion = {}, language, cartToken, isUnconfirmed }: Attempt,
+  { items, key, promotion = {}, answers, language, cartToken, isUnconfirmed }: Attempt,
   shownTerms?: ShownTerms,
 ): Promise<components["schemas"]["CheckoutView"]> {
   // In a rush, the response leads to the queue's page, which shows the buyer's progress.
@@ -298,6 +305,7 @@ function sendCheckout(
   const input = {
     ...shownTerms,
     ...promotion,
+    ...answers,
     language,
     cartToken,
     optIns: optIns.value.length ? optIns.value.map(({ token }) => token) : undefined,

@@ -49,6 +49,12 @@ const reason = computed(() => {
     title: admission.event.title ?? "",
   });
 });
+const warning = computed(() => {
+  const age = admission?.admitted && admission.event.minimumAge;
+  const barred = [t("barred.warning"), admission?.admitted && t("barred.verdictHint")];
+  if (admission?.isBarred) return barred.filter(Boolean).join(" · ");
+  return age ? t("door.checkId", { age }) : "";
+});
 const checkedInAt = computed(() =>
   admission?.rejectionReason && admission.usedAt
     ? t("ticketing.firstScan", {
@@ -60,20 +66,26 @@ const checkedInAt = computed(() =>
 
 watch([() => admission, () => error, () => isChecking], () => {
   if (isChecking || (!admission && !error)) return;
-  announce([title.value, admission?.attendeeName, reason.value].filter(Boolean).join(". "));
+  announce(
+    [title.value, admission?.attendeeName, warning.value, reason.value].filter(Boolean).join(". "),
+  );
   // Browsers allow vibration only after a user interaction.
   if (navigator.userActivation?.hasBeenActive) navigator.vibrate?.(VIBRATIONS[kind.value] ?? []);
 });
 </script>
 
 <template>
-  <section :class="['verdict', 'stack', 'small', kind]" :aria-busy="isChecking">
+  <section
+    :class="['verdict', 'stack', 'small', kind, { barred: admission?.isBarred }]"
+    :aria-busy="isChecking"
+  >
     <AppIcon v-if="icon" :name="icon" class="sign" />
     <h2>{{ title }}</h2>
     <template v-if="admission">
       <p v-if="admission.attendeeName" class="name">{{ admission.attendeeName }}</p>
       <p v-if="admission.type" class="type">{{ typeName(admission.type) }}</p>
     </template>
+    <p v-if="warning" class="type strong">{{ warning }}</p>
     <p v-if="reason" class="strong">{{ reason }}</p>
     <p v-if="checkedInAt">{{ checkedInAt }}</p>
   </section>
@@ -96,7 +108,8 @@ watch([() => admission, () => error, () => isChecking], () => {
   color: var(--ground);
 }
 
-.again {
+.again,
+.admitted.barred {
   background: var(--warn);
   color: var(--ground);
 }

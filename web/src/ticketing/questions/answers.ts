@@ -4,8 +4,11 @@ import { tabStorage } from "@/kit/storage";
 
 export type Question = components["schemas"]["QuestionView"];
 export type AnswerValue = components["schemas"]["AnswerInput"]["value"];
-/** The fields of a checkout request. Each is absent unless the event asks for it. */
-export type Answers = Pick<components["schemas"]["PurchaseInput"], "answers" | "confirmedAge">;
+/** The fields of a request. Each is absent unless the event asks for it. */
+export interface Answers {
+  answers?: components["schemas"]["CheckoutAnswerInput"][];
+  confirmedAge?: number;
+}
 
 export interface Draft {
   /** The entered values, by `Field.key`. */

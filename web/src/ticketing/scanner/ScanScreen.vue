@@ -7,6 +7,7 @@ import { t } from "@/kit/language";
 import CameraScanner from "@/ticketing/check-in/CameraScanner.vue";
 import { useKeyboardWedge } from "@/ticketing/check-in/keyboardWedge";
 import { parseShortCode, parseTicketCode } from "@/ticketing/check-in/ticketCode";
+import BarredNotice from "@/ticketing/scanner/BarredNotice.vue";
 import NameSearch from "@/ticketing/scanner/NameSearch.vue";
 import OrderList from "@/ticketing/scanner/OrderList.vue";
 import OverrideForm from "@/ticketing/scanner/OverrideForm.vue";
@@ -85,6 +86,7 @@ useKeyboardWedge(useTemplateRef("field"));
 
 <template>
   <div class="screen">
+    <BarredNotice v-if="device.barredTickets" :tickets="device.barredTickets" />
     <div class="view">
       <CameraScanner
         v-if="isCameraOn"

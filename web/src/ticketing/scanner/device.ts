@@ -102,6 +102,11 @@ async function forgetUnusedPairings(transaction: Transaction, usedIds: Set<strin
 async function wipeTickets(change: Partial<Device>): Promise<void> {
   await write(async (transaction) => {
     await transaction.objectStore("tickets").clear();
-    await updateDevice(transaction, () => ({ ...change, cursor: undefined, syncedAt: undefined }));
+    await updateDevice(transaction, () => ({
+      ...change,
+      cursor: undefined,
+      syncedAt: undefined,
+      barredTickets: undefined,
+    }));
   });
 }

@@ -89,6 +89,16 @@ export interface Config {
   serverTime: number;
 }
 
+/** A valid ticket of a barred person. `name` and `reason` are empty on a co-host's device. */
+export interface BarredTicket {
+  ticketId: string;
+  type: string;
+  attendeeName: string;
+  isCheckedIn: boolean;
+  name: string;
+  reason: string;
+}
+
 export interface SyncPage {
   cursor: string;
   hasMore: boolean;
@@ -96,6 +106,8 @@ export interface SyncPage {
   config: Config;
   tickets: Ticket[];
   sealedTickets?: Ticket[];
+  /** Only for a lead. The last page has the complete list. */
+  barredTickets?: BarredTicket[];
 }
 
 export interface ScanInput {

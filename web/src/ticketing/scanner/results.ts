@@ -48,7 +48,7 @@ function describeOutcome(config: Config, outcome: Outcome): Result {
   };
   if (verdict === "accepted") {
     const age = config.event.minimumAge;
-    const reason = age ? t("door.minimumAge", { age }) : undefined;
+    const reason = age ? t("door.checkId", { age }) : undefined;
     return request.action === "in"
       ? { ...common, tone: "good", icon: "check", title: t("ticketing.verdict.admitted"), reason }
       : { ...common, tone: "good", icon: "back", title: t("scanner.checkedOut") };

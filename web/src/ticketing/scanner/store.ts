@@ -1,12 +1,18 @@
 /**
  * The scanner's IndexedDB database. All tabs share it, and signing out does not affect it.
  *
- * Only the `tickets` store contains names.
+ * Only the `tickets` store and `Device.barredTickets` contain names.
  */
 import { openDB, type DBSchema, type IDBPDatabase, type IDBPTransaction } from "idb";
 import { enqueue } from "@/api/queue";
 import type { Clock } from "@/ticketing/scanner/clock";
-import type { Config, ScanInput, Ticket, Whereabouts } from "@/ticketing/scanner/protocol";
+import type {
+  BarredTicket,
+  Config,
+  ScanInput,
+  Ticket,
+  Whereabouts,
+} from "@/ticketing/scanner/protocol";
 
 export interface Device {
   config: Config;
@@ -17,6 +23,7 @@ export interface Device {
   cursor?: string;
   /** The server time of the last complete sync. Absent while the device has no tickets. */
   syncedAt?: number;
+  barredTickets?: BarredTicket[];
   clock: Clock;
   lastSequence: number;
   walkIns: number;

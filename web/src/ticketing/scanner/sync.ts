@@ -121,6 +121,7 @@ async function download(device: Device, uploadAgain: () => Promise<void>): Promi
         config,
         clock,
         syncedAt: config.serverTime,
+        barredTickets: page.barredTickets,
         pairings: { ...pairings, [config.event.id]: pairing },
       }));
     };

@@ -3,6 +3,7 @@ import { onScopeDispose, shallowRef } from "vue";
 import { enqueue } from "@/api/queue";
 import { t } from "@/kit/language";
 import { announce } from "@/kit/toasts";
+import { withBarredWarning } from "@/ticketing/scanner/barred";
 import { signal } from "@/ticketing/scanner/feedback";
 import type { Config } from "@/ticketing/scanner/protocol";
 import { describeOutcomes, type Result } from "@/ticketing/scanner/results";
@@ -14,7 +15,7 @@ import {
   type Outcome,
   type ScanRequest,
 } from "@/ticketing/scanner/scanning";
-import { StorageError } from "@/ticketing/scanner/store";
+import { readDevice, StorageError } from "@/ticketing/scanner/store";
 
 const ACCEPTED_DISPLAY_MS = 2_500;
 const HISTORY_LENGTH = 3;
@@ -67,7 +68,9 @@ export function useScans(config: () => Config, onChange: () => void) {
       }
       const [first, ...others] = outcomes;
       if (!first) return;
-      show(describeOutcomes(config(), [first, ...others]), others.length ? undefined : first);
+      const result = describeOutcomes(config(), [first, ...others]);
+      const barredTickets = (await readDevice())?.barredTickets;
+      show(withBarredWarning(result, outcomes, barredTickets), others.length ? undefined : first);
     });
   }
 

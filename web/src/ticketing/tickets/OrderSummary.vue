@@ -5,6 +5,7 @@ import { formatPrice } from "@/kit/money";
 import { typeName } from "@/ticketing/offers";
 import PriceBreakdown from "@/ticketing/prices/PriceBreakdown.vue";
 import TableSummary from "@/ticketing/tables/TableSummary.vue";
+import OrderAnswers from "@/ticketing/questions/OrderAnswers.vue";
 import { ticketStatusLabel } from "@/ticketing/ticketStatus";
 import type { Order, Ticket } from "@/ticketing/types";
 
@@ -26,9 +27,11 @@ function describe(ticket: Ticket): string {
       <div>
         <p>{{ typeName(ticket.type) }}</p>
         <p class="quiet small">{{ describe(ticket) }}</p>
+        <OrderAnswers :order="order" :ticket-id="ticket.id" />
       </div>
       <p v-if="!order.table" class="number">{{ formatPrice(ticket.price) }}</p>
     </div>
+    <OrderAnswers :order="order" />
     <div class="total">
       <p class="row apart strong">
         <span>{{ t("checkout.total") }}</span>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Accepts a transfer with an account, the emailed link or a code, and with the name to print on the ticket. */
 import { useQueryCache } from "@pinia/colada";
-import { computed, ref, useTemplateRef } from "vue";
+import { computed, nextTick, ref, useTemplateRef } from "vue";
 import { body, ticketing } from "@/api/client";
 import type { ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
@@ -10,6 +10,8 @@ import { bearer } from "@/ticketing/guest-checkout/api";
 import { useConfirmedAddress } from "@/ticketing/guest-checkout/confirmedAddress";
 import { isKind, rememberLink } from "@/ticketing/guest-checkout/deviceOrders";
 import EmailConfirmation from "@/ticketing/guest-checkout/EmailConfirmation.vue";
+import { toAnswers, type Draft, type Question } from "@/ticketing/questions/answers";
+import QuestionFields from "@/ticketing/questions/QuestionFields.vue";
 import { requestErrorMessage } from "@/ticketing/requestErrors";
 import { cacheTickets } from "@/ticketing/tickets/offlineCache";
 import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
@@ -18,7 +20,13 @@ import SubmitButton from "@/users/SubmitButton.vue";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
 
-const { token, afterAccept } = defineProps<{ token: string; afterAccept: () => Promise<void> }>();
+const { token, questions, minimumAge, afterAccept } = defineProps<{
+  token: string;
+  questions: Question[];
+  minimumAge: number;
+  afterAccept: () => Promise<void>;
+}>();
+const emit = defineEmits<{ outdated: [] }>();
 
 const cache = useQueryCache();
 const attendeeName = ref(session.value?.profile.name ?? "");
@@ -27,10 +35,24 @@ const hint = computed(() =>
   session.value ? t("transfers.account", { email: session.value.account.email ?? "" }) : undefined,
 );
 const isUnverified = ref(false);
+const fields = computed(() => questions.map((question) => ({ key: question.label, question })));
+const draft = ref<Draft>({ values: {} });
+const showsErrors = ref(false);
+const form = useTemplateRef<HTMLFormElement>("form");
 const { errors, isSubmitting, submit } = useFormSubmit(
-  useTemplateRef<HTMLFormElement>("form"),
+  form,
   async () => {
-    const acceptance = { token, attendeeName: attendeeName.value, language: language.value };
+    showsErrors.value = true;
+    await nextTick();
+    const unanswered = form.value?.querySelector<HTMLElement>(".questions [aria-invalid]");
+    if (unanswered) return unanswered.focus();
+    const answers = toAnswers(fields.value, draft.value, minimumAge);
+    const acceptance = {
+      token,
+      attendeeName: attendeeName.value,
+      language: language.value,
+      ...answers,
+    };
     const accept = (headers: Record<string, string>) =>
       body(ticketing.POST("/transfer-acceptance", { body: acceptance, headers }));
     // The token in the email proves the address that received it.
@@ -48,6 +70,10 @@ const { errors, isSubmitting, submit } = useFormSubmit(
 function mapError(error: ApiError): FormErrors {
   isUnverified.value = needsVerification(error);
   if (isUnverified.value) return {};
+  if (["answers", "confirmedAge"].includes(error.field)) {
+    emit("outdated");
+    return { "": t("questions.changed") };
+  }
   if (error.field === "attendeeName") return { attendeeName: t("transfers.invalidName") };
   return { "": requestErrorMessage("transfers", error) };
 }
@@ -70,6 +96,13 @@ function mapError(error: ApiError): FormErrors {
         required
       />
     </FormField>
+    <QuestionFields
+      v-model="draft"
+      :fields="fields"
+      :minimum-age="minimumAge"
+      :age-label="t('questions.confirmOwnAge', { age: minimumAge })"
+      :shows-errors="showsErrors"
+    />
     <VerifyEmail v-if="isUnverified" @retry="submit" />
     <SubmitButton
       v-if="!needsCode"

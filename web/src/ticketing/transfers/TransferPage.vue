@@ -84,7 +84,14 @@ async function showTickets(): Promise<void> {
             {{ [data.locationName, typeName(data.type)].filter(Boolean).join(" · ") }}
           </p>
         </div>
-        <AcceptForm :key="token" :token="token" :after-accept="showTickets" />
+        <AcceptForm
+          :key="token"
+          :token="token"
+          :questions="data.questions ?? []"
+          :minimum-age="data.minimumAge ?? 0"
+          :after-accept="showTickets"
+          @outdated="preview.refetch()"
+        />
         <p v-if="!session" class="small">
           <RouterLink :to="{ name: 'signIn', query: returnHere }">
             {{ t("transfers.signInInstead") }}

@@ -43,9 +43,10 @@ async function checkIn(): Promise<void> {
   isChecking.value = true;
   try {
     const code = { ticketId: attendee.ticketId, generation: attendee.generation };
-    const { rejectionReason, event } = await admission.mutateAsync({ code, eventId });
+    const { rejectionReason, event, isBarred } = await admission.mutateAsync({ code, eventId });
     if (rejectionReason)
       showToast(t(`ticketing.rejection.${rejectionReason}`, { title: event.title ?? "" }), "bad");
+    else if (isBarred) showToast(`${t("barred.warning")} · ${t("barred.verdictHint")}`, "bad");
     else showToast(t("attendees.checkedInName", { name: name.value }));
     await cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined);
   } catch {

@@ -21,7 +21,13 @@ const emit = defineEmits<{ saved: [] }>();
 const MONTHS = [1, 3, 6, 12, 24, 36];
 const WAYS = (["ticketId", "email", "username"] as const).slice(eventId ? 0 : 1);
 
-const draft = reactive({ way: WAYS[0] ?? "email", reference: "", name: "", reason: "", months: 12 });
+const draft = reactive({
+  way: WAYS[0] ?? "email",
+  reference: "",
+  name: "",
+  reason: "",
+  months: 12,
+});
 const { mutate, error, isLoading, reset } = useMutation({
   mutation: () => {
     const { way, reference, name, reason, months } = draft;

@@ -4,6 +4,7 @@ import { computed } from "vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { can } from "@/teams/acting";
+import BarredPeople from "@/workspace/barred/BarredPeople.vue";
 import DeviceList from "@/workspace/door/DeviceList.vue";
 import GuestList from "@/workspace/door/GuestList.vue";
 import GuestReservations from "@/workspace/door/GuestReservations.vue";
@@ -23,6 +24,7 @@ const TABS = [
   "tables",
   "devices",
   "overrides",
+  "barred",
   "rules",
 ] as const;
 
@@ -57,6 +59,11 @@ const tab = computed(() => tabs.value.find((name) => name === requestedTab.value
     <GuestList :key="tab" v-bind="scope" :kind="tab" />
   </template>
   <BookingList v-else-if="tab === 'tables'" :event="event" />
+  <BarredPeople
+    v-else-if="tab === 'barred'"
+    :event-id="event.eventId"
+    :is-creator="event.isCreator"
+  />
   <OverrideList v-else-if="tab === 'overrides'" v-bind="scope" />
   <QueryResult v-else v-slot="{ data }" :query="rules">
     <LiveView v-if="tab === 'live'" v-bind="scope" :rules="data" />

@@ -16,6 +16,7 @@ import { useReleaseHold, useRetryRefund } from "@/ticketing/orders/orders";
 import PriceBreakdown from "@/ticketing/prices/PriceBreakdown.vue";
 import { useOrder } from "@/ticketing/queries";
 import TableSummary from "@/ticketing/tables/TableSummary.vue";
+import OrderAnswers from "@/ticketing/questions/OrderAnswers.vue";
 import type { Order } from "@/ticketing/types";
 import OrderRefund from "@/workspace/orders/OrderRefund.vue";
 import OrderStatus from "@/workspace/orders/OrderStatus.vue";
@@ -141,6 +142,7 @@ const isSuspended = useIsOrganizerSuspended();
                 {{ [typeName(ticket.type), ...ticketStates(ticket)].join(" · ") }}
                 <template v-if="ticket.generation">· {{ t("orders.reissued") }}</template>
               </p>
+              <OrderAnswers :order="data" :ticket-id="ticket.id" />
             </div>
             <div class="row">
               <TicketReissue
@@ -151,6 +153,7 @@ const isSuspended = useIsOrganizerSuspended();
             </div>
           </li>
         </ul>
+        <OrderAnswers :order="data" />
         <p class="row apart strong">
           {{ t("checkout.total") }} <span class="number">{{ format(data.total) }}</span>
         </p>

@@ -9,6 +9,7 @@ import { useSaleTerms, useTicketTypes } from "@/ticketing/queries";
 import { useSalesUpdates } from "@/ticketing/sales/sales";
 import GuestReservations from "@/workspace/door/GuestReservations.vue";
 import { useQueryParameter, type OrganizedEvent } from "@/workspace/eventFilter";
+import QuestionList from "@/workspace/questions/QuestionList.vue";
 import CodeList from "@/workspace/selling/codes/CodeList.vue";
 import PromoterList from "@/workspace/selling/promoters/PromoterList.vue";
 import SaleSettings from "@/workspace/selling/SaleSettings.vue";
@@ -55,6 +56,7 @@ const isSuspended = useIsOrganizerSuspended();
     {{ t("moderation.error.account-suspended") }}
   </p>
   <WaitingList v-else-if="tab === 'waiting-list'" :event-id="event.eventId" />
+  <QuestionList v-else-if="tab === 'questions'" :event-id="event.eventId" />
   <QueryResult v-else-if="tab === 'settings'" v-slot="{ data }" :query="terms">
     <fieldset :disabled="isSuspended">
       <SaleSettings

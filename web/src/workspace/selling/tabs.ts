@@ -6,6 +6,7 @@ const TABS = [
   ["tables", "edit-events"],
   ["promoters", "read-sales"],
   ["waiting-list", "read-orders"],
+  ["questions", "edit-events"],
   ["settings", "edit-events"],
 ] as const satisfies [string, Permission][];
 
