@@ -4,6 +4,7 @@ from typing import Literal
 
 import msgspec
 
+from services.seed.attendees import Bar, Question
 from services.seed.demo_accounts import DATA_DIRECTORY
 from services.seed.door import Door
 
@@ -191,6 +192,8 @@ class DemoEvent(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     chargebacks: int = 0
     message: dict[str, str] | None = None
     reviews: dict[str, Review] = {}
+    questions: tuple[Question, ...] = ()
+    bars: tuple[Bar, ...] = ()
     door: Door | None = None
     table_zones: tuple[TableZone, ...] = ()
     selling_tools: SellingTools | None = None

@@ -15,6 +15,7 @@ import httpx
 from services.seed import (
     artists,
     artwork,
+    attendees,
     audience,
     campaigns,
     door,
@@ -237,6 +238,8 @@ class Seed:
         self._new_orders += new_orders
         if event.door:
             await door.set_up(self._api, event.door, event_id, self._sessions[event.organizer])
+        if is_new:
+            await attendees.add_bars(self._api, event.bars, self._sessions[event.organizer])
         if is_new and event.selling_tools:
             await SellingToolsSeed(sale, event.selling_tools).run()
         if is_new:

@@ -9,6 +9,7 @@ from itertools import cycle, product
 from random import Random
 from typing import Any, NamedTuple
 
+from services.seed import attendees
 from services.seed.api import SYNC_SECONDS, Api, SeedError, Session
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS, Seller
 from services.seed.events import DemoEvent, TicketType
@@ -109,6 +110,10 @@ class Sale:
         ]
         if type_ids and (missing or not stored_types):
             await self._set_refund_policy()
+            if self.event.questions:
+                await attendees.set_questions(
+                    self.api, self.event.questions, self.event_id, self._organizer
+                )
         placed = await asyncio.gather(
             *(self._place(planned, type_ids[planned.type_name]) for planned in missing)
         )
@@ -170,6 +175,8 @@ class Sale:
             "successUrl": f"{self.api.gateway}/",
             "cancelUrl": f"{self.api.gateway}/",
             "source": planned.source,
+            "answers": attendees.answers(self.event.questions, len(planned.attendees)),
+            "confirmedAge": self.event.minimum_age,
         }
         checkout = await self.api.call(
             "POST",

@@ -12,7 +12,7 @@ from client import PASSWORD, eventually, local_date
 from in_process.backend import Backend, running
 from servers import Servers
 from services.kit.runtime.settings import load
-from services.seed import door, sellers, tables
+from services.seed import attendees, door, sellers, tables
 from services.seed.api import Api, Session
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS
 from services.seed.events import DemoEvent, demo_events
@@ -229,3 +229,27 @@ async def test_door_seeded_again_creates_nothing_and_preserves_changes(
     assert (await api.get(f"{path}/guests", organizer))["items"] == others
     assert (await api.get(f"{path}/complimentary-tickets", organizer))["totalItems"] == 1
     assert len((await api.get(f"{path}/door/rules", organizer))["gates"]) == 2
+
+
+@pytest.mark.parametrize("mode", ["manual"])
+async def test_demo_questions_accept_the_demo_answers_and_bars_are_added(
+    installation: Backend, api: Api
+) -> None:
+    club = await installation.register("organization")
+    organizer = Session(club.id, club.auth)
+    event_id = await installation.create_event(club)
+    await installation.drain()
+    type_id = await installation.sell(club, event_id, price=0)
+    (questions,) = (event.questions for event in demo_events() if event.questions)
+    (bars,) = (event.bars for event in demo_events() if event.bars)
+
+    await attendees.set_questions(api, questions, event_id, organizer)
+    await attendees.add_bars(api, bars, organizer)
+
+    answers = attendees.answers(questions, 2)
+    buyer = await installation.register()
+    checkout = await installation.checkout(buyer, type_id, count=2, answers=answers)
+    order = await api.get(f"ticketing/orders/{checkout.json()['orderId']}", organizer)
+    assert len(order["answers"]) == 3
+    listed = await api.get(f"ticketing/organizations/{club.id}/bars", organizer)
+    assert len(listed["items"]) == len(bars)

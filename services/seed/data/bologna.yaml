@@ -73,6 +73,9 @@ events:
     reentry: after-check-out
     guests: {Mirta Solavento: 2, Teo Lampara: 1, Viola Castellani: 0}
     complimentary: {Rocco Ferrante: rocco.ferrante@example.com}
+  bars:
+  - {name: Rocco Ferrante, email: rocco.ferrante@example.com, reason: Threw a glass on the terrace}
+  - {name: Dario Valmonte, email: dario.valmonte@example.com, reason: Harassed other guests}
   description: |
     One full turn of the sun without stopping the music. Four of our favourite selectors take **six hours each**, from slow Balearic records to peak-time house and back again.
 
@@ -298,6 +301,9 @@ events:
   - {name: General admission, price: 24, quantity: 120, phases: {10: 16, 3: 20}}
   orders: 6
   returns: 1
+  questions:
+  - {label: "How did you hear about this night?", scope: order, options: [From a friend, Instagram, A flyer]}
+  - {label: Breakfast at six, scope: ticket, options: [Espresso, Cappuccino, Tea]}
   description: |
     One DJ, seven hours, and the booth in the middle of the floor. **Odile Marovent** played our very first party to forty people. Now she gets the whole night.
 
