@@ -62,12 +62,14 @@ nav:
           - guides/capacity.md
           - guides/waiting-list.md
           - guides/promoters.md
+          - guides/checkout-questions.md
           - guides/promo-codes.md
           - guides/tables.md
           - guides/audience.md
           - guides/send-a-campaign.md
           - guides/sales-by-source.md
           - guides/run-the-door.md
+          - guides/barred-list.md
           - guides/get-paid.md
           - guides/teams.md
       - Members:
@@ -127,6 +129,7 @@ nav:
           - lifecycle/README.md
           - lifecycle/artists.md
           - lifecycle/audience.md
+          - lifecycle/barred-list.md
           - lifecycle/campaigns.md
           - lifecycle/catalog.md
           - lifecycle/checkout.md
@@ -139,6 +142,7 @@ nav:
           - lifecycle/payouts.md
           - lifecycle/promo-codes.md
           - lifecycle/promoters.md
+          - lifecycle/questions.md
           - lifecycle/reconciliation.md
           - lifecycle/refunds.md
           - lifecycle/reports.md
