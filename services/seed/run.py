@@ -238,12 +238,11 @@ class Seed:
         self._new_orders += new_orders
         if event.door:
             await door.set_up(self._api, event.door, event_id, self._sessions[event.organizer])
-        if is_new:
-            await attendees.add_bars(self._api, event.bars, self._sessions[event.organizer])
         if is_new and event.selling_tools:
             await SellingToolsSeed(sale, event.selling_tools).run()
         if is_new:
             await tables.set_up(sale)
+            await attendees.add_bars(self._api, event.bars, self._sessions[event.organizer])
         await series.set_up(self._api, event.title, event_id, self._sessions[event.organizer])
         if event.state == "cancelled":
             headers = await self._api.stepped_up(self._sessions[event.organizer])

@@ -27,7 +27,7 @@ from services.ticketing.core.http.schemas import EXAMPLE_TIME, InputTime
 
 BarredList = NamedDependency[BarManagement]
 MANAGE = team_permission(Permission.MANAGE_DOOR)
-Reference = Annotated[str, Meta(max_length=MAX_EMAIL)]
+Reference = Annotated[str, Meta(max_length=MAX_EMAIL)] | None
 
 
 class BarInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -42,9 +42,11 @@ class BarInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(max_length=MAX_REASON),
         about("Shown to door leads, and in the person's data export.", "Fight on 12 March"),
     ] = ""
-    email: Annotated[Reference, about("The person's email address.", "max@example.com")] = ""
-    username: Annotated[Reference, about("The username of the person's account.", "")] = ""
-    ticket_id: Annotated[Reference, about("A ticket that the person holds or held last.", "")] = ""
+    email: Annotated[Reference, about("The person's email address.", "max@example.com")] = None
+    username: Annotated[Reference, about("The username of the person's account.", "")] = None
+    ticket_id: Annotated[Reference, about("A ticket that the person holds or held last.", "")] = (
+        None
+    )
 
 
 class BarView(View, frozen=True, kw_only=True):
@@ -123,9 +125,9 @@ class BarController(Controller):
             name=data.name,
             expires_at=data.expires_at,
             reason=data.reason,
-            email=data.email,
-            username=data.username,
-            ticket_id=data.ticket_id,
+            email=data.email or "",
+            username=data.username or "",
+            ticket_id=data.ticket_id or "",
         )
         return _view(await barred_list.add(caller, organization_id, request))
 

@@ -67,15 +67,14 @@ class TransferAcceptanceInput(TransferTokenInput, frozen=True, forbid_unknown_fi
     attendee_name: Annotated[str, about("Attendee name to print on the ticket.", "Ada Lovelace")]
     language: Annotated[str, about("Language of a guest buyer's emails.", "en")] = "en"
     answers: Annotated[
-        tuple[AnswerInput, ...],
-        Meta(max_length=MAX_QUESTIONS),
+        Annotated[list[AnswerInput], Meta(max_length=MAX_QUESTIONS)] | None,
         about("The answers to the `questions` of `previewTicketTransfer`.", []),
-    ] = ()
+    ] = None
     confirmed_age: ConfirmedAge = None
 
     def attendee(self) -> Attendee:
         """Convert the request to the use cases' type."""
-        replies = [Reply(answer.question, answer.value) for answer in self.answers]
+        replies = [Reply(answer.question, answer.value) for answer in self.answers or ()]
         return Attendee(self.attendee_name, replies, self.confirmed_age)
 
 
