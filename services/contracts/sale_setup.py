@@ -38,6 +38,7 @@ Setting = Literal[
     "resale-policy",
     "questions",
     "door",
+    "add-on",
 ]
 # `kept` means that the night has its own value. `blocked` means that the night's orders, waiting
 # list, currency or door devices do not allow the change.
@@ -58,7 +59,7 @@ class SettingChange(msgspec.Struct, frozen=True, rename="camel"):
     A ticket type or the door appears twice if some of its fields change and others do not.
 
     Args:
-        name: the name of the ticket type. It is empty for the other settings.
+        name: the name of the ticket type or add-on. It is empty for the other settings.
         values: the prices and quantities that change.
     """
 

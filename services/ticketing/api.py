@@ -3,6 +3,7 @@
 from services.kit.http.app import Api
 from services.kit.http.error_responses import status_object
 from services.ticketing.accounting import http as accounting
+from services.ticketing.add_ons import http as add_ons
 from services.ticketing.admin import http as admin
 from services.ticketing.audience import http as audience
 from services.ticketing.barred_list import http as barred_list
@@ -45,6 +46,7 @@ HTTP_LAYERS = (
     reports,
     guest_checkout,
     guest_list,
+    add_ons,
     promoters,
     google_wallet,
     transfers,

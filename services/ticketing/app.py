@@ -8,6 +8,7 @@ from services.kit.restore_hooks import RestoreHooks, in_order
 from services.kit.service import Service
 from services.ticketing import messaging
 from services.ticketing.accounting import wiring as accounting_wiring
+from services.ticketing.add_ons import wiring as add_ons_wiring
 from services.ticketing.admin import wiring as admin_wiring
 from services.ticketing.api import API
 from services.ticketing.audience import wiring as audience_wiring
@@ -109,7 +110,11 @@ def build(settings: Settings) -> Service:
             reapply_revocations=in_order(merged.reapply_revocations),
             check_invariants=in_order(merged.check_invariants),
         ),
-        cached={"ticket_types": by_id_and_parent("eventId"), "events": BY_ID},
+        cached={
+            "ticket_types": by_id_and_parent("eventId"),
+            "add_ons": by_id_and_parent("eventId"),
+            "events": BY_ID,
+        },
     )
 
 
@@ -185,6 +190,9 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
     )
     box_office = box_office_wiring.build(
         core, order_writer=order_writer, ticket_type_writer=catalog.ticket_types.ticket_type_writer
+    )
+    add_ons = add_ons_wiring.build(
+        core, order_writer=order_writer, ticket_types=catalog.ticket_types, codes=door.codes
     )
     reports = reports_wiring.build(core)
     guest_list = guest_list_wiring.build(
@@ -285,6 +293,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         questions.feature,
         barred_list.feature,
         sale_alerts_wiring.build(core, secrets=guest_key.secrets),
+        add_ons.feature,
         promoters.feature,
         tables.feature,
         promo_codes.feature,

@@ -40,6 +40,7 @@ class Door:
 
     feature: Feature
     management: DoorManagement
+    codes: TicketCodeReader
 
 
 def build_gate_names(core: Core) -> AssignedGates:
@@ -99,7 +100,11 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys, bars: Bars) -> D
             clock=core.clock,
         ),
         sync=DeviceSync(
-            devices=device_repository, feed=MongoFeed(core.database), epoch=epoch, bars=bars
+            devices=device_repository,
+            add_ons=core.add_ons,
+            feed=MongoFeed(core.database),
+            epoch=epoch,
+            bars=bars,
         ),
         codes=codes,
         online_scans=OnlineScans(
@@ -156,4 +161,5 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys, bars: Bars) -> D
             reapply_revocations=[device_repository.reapply_revocations],
         ),
         management=management,
+        codes=codes,
     )

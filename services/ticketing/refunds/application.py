@@ -265,7 +265,7 @@ class RefundUseCases:
         event = await self.events.get(order.event_id) or Event()
         unused = without_provisional(order, [ticket.id], event, self.clock())
         ticket = unused.ticket(ticket.id)
-        if ticket.price or ticket.status not in {"ACTIVE", "CANCELLED"}:
+        if ticket.price or ticket.has_used_add_on or ticket.status not in {"ACTIVE", "CANCELLED"}:
             message = "ticketId: only an unused free ticket can be returned"
             raise ConflictError(message, field="ticketId")
         if ticket.status == "ACTIVE":

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.sale_setup import Setting
+from services.ticketing.add_ons.domain.terms import AddOnSetup
 from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.questions import Question
@@ -163,6 +164,7 @@ class SaleSetup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     blocks_resale: bool = False
     questions: tuple[Question, ...] = ()
     door: DoorSetup = DoorSetup()
+    add_ons: tuple[AddOnSetup, ...] = ()
 
     @classmethod
     def of(cls, event: Event, types: Sequence[TicketType], door: DoorSettings) -> "SaleSetup":
@@ -180,8 +182,8 @@ class SaleSetup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     @property
     def is_paid(self) -> bool:
-        """Whether any ticket type has a price."""
-        return any(item.is_paid for item in self.types)
+        """Whether any ticket type or add-on has a price."""
+        return any(item.is_paid for item in self.types) or any(item.price for item in self.add_ons)
 
     def moved_to(self, event: Event) -> "SaleSetup":
         """Return a copy whose times have the same distance from an event's start, on its clock."""

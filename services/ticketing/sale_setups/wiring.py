@@ -37,6 +37,7 @@ def build(
         ticket_types=core.ticket_types,
         ticket_type_writer=ticket_types.ticket_type_writer,
         orders=core.orders,
+        add_ons=core.add_ons,
         door_settings=door.settings,
         door=door,
         setups=setups,

@@ -8,8 +8,10 @@ import msgspec
 
 from services.kit.http.paging import MAX_DIGITS
 from services.ticketing.core.application.ports import Bars
+from services.ticketing.core.domain.add_ons import AddOn
 from services.ticketing.core.domain.bars import BarredTicket
 from services.ticketing.core.domain.orders import Order
+from services.ticketing.core.storage.add_ons import MongoAddOns
 from services.ticketing.door.application.sessions import DeviceSession
 from services.ticketing.door.domain.settings import to_millis
 from services.ticketing.door.storage.devices import MongoDevices
@@ -26,6 +28,7 @@ class SyncPage(msgspec.Struct, frozen=True, kw_only=True):
 
     orders: Sequence[Order]
     sealed_orders: Sequence[Order]
+    add_ons: Sequence[AddOn]
     cursor: str
     has_more: bool
     is_reset: bool
@@ -37,6 +40,7 @@ class DeviceSync:
     """Serves the feed. `epoch` returns a random value that every restore replaces."""
 
     devices: MongoDevices
+    add_ons: MongoAddOns
     feed: MongoFeed
     epoch: Callable[[], str]
     bars: Bars
@@ -77,6 +81,7 @@ class DeviceSync:
             barred_tickets=barred_tickets,
             orders=[*page.notable_orders, *(page.plain_orders if device.is_lead else ())],
             sealed_orders=() if device.is_lead else page.plain_orders,
+            add_ons=await self.add_ons.list_by_event(device.event_id),
             cursor=f"{scope}.{page.position}",
             has_more=page.has_more,
             is_reset=bool(cursor) and position is None,

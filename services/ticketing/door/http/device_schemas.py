@@ -1,12 +1,14 @@
 """Request and response bodies of the device routes. Times are in epoch milliseconds."""
 
 import hashlib
+from collections.abc import Sequence
 from typing import Annotated, Any
 
 import msgspec
 
 from services.kit.http.schemas import Input, View, about
 from services.ticketing.core.domain import holders, short_codes
+from services.ticketing.core.domain.add_ons import AddOn
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, Ticket, door_state
 from services.ticketing.core.http.bar_schemas import BarredTicketView
@@ -32,6 +34,7 @@ from services.ticketing.door.domain.verdicts import (
     Verdict,
     assigned_gate,
 )
+from services.ticketing.door.http.add_on_schemas import AddOnRows, DoorAddOnView, add_on_rows
 
 MAX_BATCH = 100
 MAX_WALK_INS = 20
@@ -134,10 +137,15 @@ def _parse_scan(item: object) -> ScanReport | UploadResult:
     try:
         return msgspec.convert(item, DoorScanInput).report()
     except msgspec.ValidationError as error:
-        scan_id = item.get("id") if isinstance(item, dict) else None
-        return invalid_scan(
-            scan_id[:MAX_ID_LENGTH] if isinstance(scan_id, str) else "", str(error)[:200]
-        )
+        return malformed_item(item, error)
+
+
+def malformed_item(item: object, error: msgspec.ValidationError) -> UploadResult:
+    """Return the result for an item of a batch that does not match its schema."""
+    item_id = item.get("id") if isinstance(item, dict) else None
+    return invalid_scan(
+        item_id[:MAX_ID_LENGTH] if isinstance(item_id, str) else "", str(error)[:200]
+    )
 
 
 class DoorLookupInput(Input, frozen=True):
@@ -229,11 +237,14 @@ class DoorConfig(View, frozen=True, kw_only=True):
     rules: Annotated[DoorVerdictRules, about("The event's rules.")]
     ticket_types: Annotated[list[DoorTypeView], about("All ticket types of the event.")]
     has_door_prices: Annotated[bool, about("Whether a ticket type has a door price.")] = False
+    add_ons: Annotated[list[DoorAddOnView] | None, about("In a sync, the event's add-ons.")] = None
     keys: Annotated[list[DoorKeyView], about("All verification keys.")]
     server_time: ServerTime
 
 
-def config_view(session: DeviceSession, server_time: int) -> DoorConfig:
+def config_view(
+    session: DeviceSession, server_time: int, add_ons: Sequence[AddOn] = ()
+) -> DoorConfig:
     """Convert a session to the device's configuration."""
     device = session.device
     rules = session.rules
@@ -258,6 +269,7 @@ def config_view(session: DeviceSession, server_time: int) -> DoorConfig:
         ),
         ticket_types=[DoorTypeView(item.id, item.name) for item in session.ticket_types],
         has_door_prices=any(item.door_terms for item in session.ticket_types),
+        add_ons=[DoorAddOnView(item.id, item.name) for item in add_ons] or None,
         keys=[DoorKeyView(kid, x) for kid, x in session.public_keys.items()],
         server_time=server_time,
     )
@@ -276,6 +288,7 @@ class DoorTicketRow(View, frozen=True, kw_only=True):
     table: Annotated[DoorTableView | None, about("The booking of a guest at a table.")] = None
     scanned_at: Annotated[int | None, about("Time of the scan that caused `presence`.")] = None
     gate_id: Annotated[str | None, about("Gate of the scan that caused `presence`.")] = None
+    add_ons: AddOnRows = None
     name: Annotated[str | None, about("For a lead, the attendee's name.")] = None
     group: Annotated[str | None, about("For a lead, equal for one holder in an order.")] = None
     is_guest: Annotated[bool, about("For a lead, whether this is a guest list entry.")] = False
@@ -297,6 +310,7 @@ def ticket_row(session: DeviceSession, order: Order, ticket: Ticket) -> DoorTick
         table=door_table_view(order),
         scanned_at=to_millis(door.scanned_at) if door.scanned_at else None,
         gate_id=door.gate_id,
+        add_ons=add_on_rows(ticket),
     )
     if not session.device.is_lead:
         return row
@@ -326,6 +340,7 @@ class DoorSealedRow(View, frozen=True, kw_only=True):
     type_id: Annotated[str, about("ID of the ticket type.")]
     short_code_hash: ShortCodeHash
     sealed_id: Annotated[str, about("The ticket's UUID, encrypted with the short code.")]
+    add_ons: AddOnRows = None
 
 
 def sealed_rows(session: DeviceSession, *orders: Order) -> list[DoorSealedRow]:
@@ -340,6 +355,7 @@ def _sealed_row(session: DeviceSession, ticket: Ticket) -> DoorSealedRow:
         type_id=ticket.type_id,
         short_code_hash=sealed.short_code_hash,
         sealed_id=sealed.sealed_id,
+        add_ons=add_on_rows(ticket),
     )
 
 
@@ -407,6 +423,15 @@ class DoorBatchView(View, frozen=True, kw_only=True):
 
     results: Annotated[list[DoorUploadView], about("One result per scan, in the same order.")]
     server_time: ServerTime
+
+
+def batch_view(results: Sequence[UploadResult], server_time: int) -> DoorBatchView:
+    """Convert the results of an upload to its response."""
+    views = [
+        DoorUploadView(id=item.id, status=item.status, conflict=item.conflict, detail=item.detail)
+        for item in results
+    ]
+    return DoorBatchView(results=views, server_time=server_time)
 
 
 class DoorOrderView(View, frozen=True):

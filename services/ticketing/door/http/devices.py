@@ -69,7 +69,7 @@ class DoorDeviceController(Controller):
             tickets=schemas.ticket_rows(session, *page.orders),
             sealed_tickets=schemas.sealed_rows(session, *page.sealed_orders),
             barred_tickets=list(map(barred_ticket_view, page.barred_tickets)) or None,
-            config=schemas.config_view(session, _now()),
+            config=schemas.config_view(session, _now(), page.add_ons),
         )
 
     @post(
@@ -101,13 +101,7 @@ class DoorDeviceController(Controller):
         Needs a device token, which may be expired. A revoked device's scans change no ticket.
         """
         results = await door.uploads.upload(session, data.reports(), round(data.device_time))
-        views = [
-            schemas.DoorUploadView(
-                id=result.id, status=result.status, conflict=result.conflict, detail=result.detail
-            )
-            for result in results
-        ]
-        return schemas.DoorBatchView(results=views, server_time=_now())
+        return schemas.batch_view(results, _now())
 
     @post(
         "/order-lookup",

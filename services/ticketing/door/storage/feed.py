@@ -38,6 +38,7 @@ INDEXES: Indexes = {
 
 # Release 0.2.0 finds changes by this hash. It stamps an order again if the hash is missing.
 _HASH: Document = {"$toHashedIndexKey": {"version": "$version", "tickets": "$tickets"}}
+_HAS_REDEMPTION: Document = {"$size": {"$ifNull": ["$$this.addOns.redemptions", []]}}
 _IS_NOTABLE: Document = {
     "$or": [
         "$feed.isNotable",
@@ -45,6 +46,7 @@ _IS_NOTABLE: Document = {
         "$table",
         {"$ne": [{"$setUnion": "$tickets.status"}, ["ACTIVE"]]},
         {"$anyElementTrue": ["$tickets.generation"]},
+        {"$anyElementTrue": [{"$map": {"input": "$tickets", "in": _HAS_REDEMPTION}}]},
     ]
 }
 

@@ -11,15 +11,18 @@ from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError
 from services.contracts.sale_setup import Result, Setting, SettingChange, ValueChange
 from services.kit.runtime.clock import Clock, utc_now
+from services.ticketing.add_ons.domain.terms import AddOnSetup
 from services.ticketing.catalog.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
 from services.ticketing.core.domain import money, ticket_types
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.fees import PaymentSettings
 from services.ticketing.core.domain.ticket_types import MAX_TYPES, TicketType
+from services.ticketing.core.storage.add_ons import MongoAddOns
 from services.ticketing.door.application.management import DoorManagement
 from services.ticketing.door.application.ports import SettingsStore
 from services.ticketing.door.domain.settings import DoorSettings
+from services.ticketing.sale_setups.application.add_ons import AddOnPlan, plan_add_ons
 from services.ticketing.sale_setups.domain import (
     EVENT_SETTINGS,
     DoorSetup,
@@ -56,6 +59,7 @@ class Plan:
     updated: list[TicketType] = field(default_factory=list)
     withdrawn: list[TicketType] = field(default_factory=list)
     door: DoorSettings | None = None
+    add_ons: AddOnPlan = field(default_factory=AddOnPlan)
     changes: list[SettingChange] = field(default_factory=list)
     starts_charging: bool = False
 
@@ -79,6 +83,7 @@ class SetupMerger:
     ticket_types: TicketTypes
     ticket_type_writer: TicketTypeWriter
     orders: Orders
+    add_ons: MongoAddOns
     door_settings: SettingsStore
     door: DoorManagement
     setups: MongoSaleSetups
@@ -88,7 +93,9 @@ class SetupMerger:
     async def read(self, event_id: str, event: Event) -> SaleSetup:
         """Return an event's current setup."""
         types = await self.ticket_types.list_by_event(event_id)
-        return SaleSetup.of(event, types, await self.door_settings.get(event_id))
+        setup = SaleSetup.of(event, types, await self.door_settings.get(event_id))
+        add_ons = await self.add_ons.list_by_event(event_id)
+        return replace(setup, add_ons=tuple(map(AddOnSetup.of, add_ons)))
 
     async def plan(
         self,
@@ -114,6 +121,7 @@ class SetupMerger:
             item.rescheduled(start_time(latest)) for item in all_types if not item.is_withdrawn
         ]
         await self._plan_types(plan, types, base, wanted)
+        await self._plan_add_ons(plan, base, wanted)
         _plan_settings(plan, base, wanted, taken=sum(item.taken for item in all_types))
         _plan_questions(plan, base, wanted)
         base_door = base.moved_to(event).door
@@ -229,6 +237,25 @@ class SetupMerger:
         plan.starts_charging |= ticket_type.is_paid
         plan.note("ticket-type", "added", ticket_type.name)
 
+    async def _plan_add_ons(self, plan: Plan, base: SaleSetup, wanted: SaleSetup) -> None:
+        plan.add_ons = plan_add_ons(
+            plan.event_id,
+            await self.add_ons.list_by_event(plan.event_id),
+            base=base.add_ons,
+            wanted=wanted.add_ons,
+            currency=plan.types[0].currency if plan.types else None,
+            now=self.clock(),
+        )
+        plan.base = replace(plan.base, add_ons=tuple(plan.add_ons.base.values()))
+        plan.changes += plan.add_ons.changes
+        plan.starts_charging |= plan.add_ons.starts_charging
+
+    async def _write_add_ons(self, plan: AddOnPlan) -> None:
+        for add_on in plan.deleted:
+            await self.add_ons.delete(add_on.id)
+        for add_on in plan.saved:
+            await self.add_ons.save(add_on)
+
     async def _plan_door(self, plan: Plan, base: DoorSetup, wanted: DoorSetup) -> None:
         event = plan.event
         stored = await self.door_settings.get(plan.event_id)
@@ -265,6 +292,7 @@ class SetupMerger:
             await self.ticket_type_writer.update(ticket_type)
         for ticket_type in plan.created:
             await self.ticket_type_writer.create(ticket_type)
+        await self._write_add_ons(plan.add_ons)
         await self._write_settings(plan)
         if plan.door is not None:
             await self.door_settings.save(plan.door)

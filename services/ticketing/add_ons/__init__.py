@@ -1,0 +1,1 @@
+"""Add-ons: what an event offers besides admission, and its redemption at a door device."""
