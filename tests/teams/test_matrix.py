@@ -85,6 +85,7 @@ NOT_FOR_ORGANIZERS = re.compile(
     r"|ticketing \w+ /ticket-types/{type_id}/waiting-list-(entry|offer)"
     # `test_audit.py` covers the pairing and the overrides of a device.
     r"|ticketing POST /door/(pairing|sync|scans|scan-batches|order-lookup)"
+    r"|ticketing POST /door/redemption(s|-batches)"
 )
 CAUSE_REFUNDS = {
     "events PUT /{event_id}",

@@ -290,6 +290,8 @@ async def _pair(scene: Scene, route_case: RouteCase) -> Call:
 @request("ticketing POST /door/scans")
 @request("ticketing POST /door/scan-batches")
 @request("ticketing POST /door/order-lookup")
+@request("ticketing POST /door/redemptions")
+@request("ticketing POST /door/redemption-batches")
 async def _device_request(scene: Scene, route_case: RouteCase) -> Call:
     """Build a request whose device token replaces the caller's token."""
     if "device token" not in scene.cached_ids:
@@ -299,6 +301,7 @@ async def _device_request(scene: Scene, route_case: RouteCase) -> Call:
     clock = {"deviceTime": int(time.time() * 1000)}
     code = {"code": await _code(scene)}
     scan = {"id": str(uuid.uuid4()), "sequence": 1, "action": "out", "clockOffset": 0}
+    redemption = {"id": scan["id"], "addOnId": "addon_1", "clockOffset": 0, **clock, **code}
     bodies: dict[str, dict[str, Any]] = {
         "/door/sync": clock,
         "/door/scans": {**scan, **clock, **code},
@@ -307,6 +310,8 @@ async def _device_request(scene: Scene, route_case: RouteCase) -> Call:
             **clock,
         },
         "/door/order-lookup": code,
+        "/door/redemptions": redemption,
+        "/door/redemption-batches": {"redemptions": [redemption], **clock},
     }
     headers = {"Authorization": f"Bearer {scene.cached_ids['device token']}"}
     return Call(route_case.path, {"json": bodies[route_case.path]}, headers=headers)
@@ -357,6 +362,28 @@ async def _sale_setting(scene: Scene, route_case: RouteCase) -> Call:
 
 def _promoter() -> dict[str, str]:
     return {"name": "Ada", "ref": uuid.uuid4().hex}
+
+
+@request("ticketing GET /events/{event_id}/add-ons")
+@request("ticketing GET /events/{event_id}/add-on-sales")
+async def _add_ons(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene, route_case.case)
+    return Call(route_case.path.format(event_id=event_id))
+
+
+@request("ticketing POST /events/{event_id}/add-ons")
+@request("ticketing PUT /events/{event_id}/add-ons/{add_on_id}")
+@request("ticketing DELETE /events/{event_id}/add-ons/{add_on_id}")
+async def _change_add_on(scene: Scene, route_case: RouteCase) -> Call:
+    # The number of add-ons is limited, so callers who are denied share one.
+    event_id, _ = await _type(scene, fresh=route_case.allowed)
+    key = f"add-on of {event_id}"
+    if key not in scene.cached_ids:
+        body = {"name": "Drink", "price": 5}
+        added = await _call_as_owner(scene, "POST", f"/events/{event_id}/add-ons", body)
+        scene.cached_ids[key] = added["id"]
+    path = route_case.path.format(event_id=event_id, add_on_id=scene.cached_ids[key])
+    return Call(path, {"json": {"name": "Cloakroom", "price": 2}})
 
 
 @request("ticketing GET /events/{event_id}/promoters")

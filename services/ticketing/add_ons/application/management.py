@@ -78,7 +78,7 @@ class AddOnUseCases:
             event = await lock_own_event(self.events, event_id, caller.user_id)
             if event.is_over:
                 raise ConflictError(
-                    "eventId: the event is over", code="sale-ended", field="eventId"
+                    "eventId: the event is over", field="eventId"
                 )
             setup = await self._validated(event_id, terms)
             others = await self.add_ons.list_by_event(event_id)

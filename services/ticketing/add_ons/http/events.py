@@ -62,7 +62,7 @@ class AddOnController(Controller):
             503,
             codes={
                 403: ["email-not-verified"],
-                409: [*TERMS_CONFLICTS, "sale-ended", "too-many-add-ons"],
+                409: [*TERMS_CONFLICTS, "conflict", "too-many-add-ons"],
             },
         ),
         summary="Create an add-on",

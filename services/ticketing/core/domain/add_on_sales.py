@@ -80,7 +80,7 @@ def _lines(
             raise unavailable_error()
         if not 1 <= choice.quantity <= add_on.max_per_ticket:
             message = f"addOns: expected 1 to {add_on.max_per_ticket} of {add_on.name} per ticket"
-            raise InvalidError(message, code="add-on-limit", field="addOns")
+            raise InvalidError(message, field="addOns")
         lines.append(
             TicketAddOn(
                 id=add_on.id,
