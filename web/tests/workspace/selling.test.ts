@@ -130,8 +130,8 @@ it.each([
 
 it("shows a team member only the tabs that their permissions allow", () => {
   const finance = { permissions: ["read-sales", "read-orders"] } as Membership;
-  expect(allowedTabs(finance)).toEqual(["promoters", "waiting-list"]);
-  expect(allowedTabs(null)).toHaveLength(4);
+  expect(allowedTabs(finance)).toEqual(["promoters", "add-ons", "waiting-list"]);
+  expect(allowedTabs(null)).toHaveLength(5);
 });
 
 it.each([

@@ -81,7 +81,6 @@ MEANINGS: Final = {
     "already-waiting": "The user is on this waiting list with another quantity.",
     "add-on-unavailable": "An add-on is sold out, or is not offered with the ticket type.",
     "add-on-ordered": "Units of the add-on are sold or reserved. Take it off sale instead.",
-    "add-on-unavailable": "An add-on is sold out or not on sale.",
     "amount-changed": "The refund differs from the expected one. Request a new quote.",
     "amounts-changed": "The debts, refunds or payouts have changed since they were reviewed.",
     "bar-limit": "The barred list has the maximum number of entries.",

@@ -6,6 +6,8 @@ import { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { formatTime } from "@/kit/time";
+import AddOnFields from "@/ticketing/add-ons/AddOnFields.vue";
+import { useAddOns } from "@/ticketing/add-ons/queries";
 import ConsentBoxes from "@/ticketing/audience/ConsentBoxes.vue";
 import AttendeeNames from "@/ticketing/buying/AttendeeNames.vue";
 import { currentCart } from "@/ticketing/buying/cart";
@@ -96,11 +98,16 @@ const code = computed(() => {
     hold && heldCode === promo.code.value.toUpperCase() && resumesHold(hold, items.value, heldCode);
   return isHeld ? heldCode : promo.benefit.value?.code;
 });
+const addOnQuery = useAddOns(eventId);
+const addOns = computed(() =>
+  addOnQuery.data.value?.filter(({ price }) => price.currency === currency.value),
+);
 const pricing = useQuote(
   eventId,
   () => types,
   () => items.value,
   () => code.value,
+  () => addOns.value ?? [],
 );
 const { quote, total, reserved } = pricing;
 
@@ -136,6 +143,7 @@ const { mutate, error, isLoading, reset } = useMutation({
     if (!(failure instanceof ApiError && [404, 409].includes(failure.status))) return;
     emit("changed");
     pricing.refetch();
+    void addOnQuery.refetch();
     void refundPolicy.value?.refetch();
   },
   onSettled: () => (isWaiting.value = false),
@@ -284,6 +292,7 @@ async function pay(): Promise<void> {
         />
       </TicketOffer>
     </ul>
+    <AddOnFields v-if="addOns" v-model="items" :add-ons="addOns" :held="heldItems(eventId)" />
     <AttendeeNames v-if="items.length" v-model="items" :types="types" />
     <CheckoutQuestions
       ref="questions"

@@ -30,7 +30,9 @@ const { approximate } = useConversion(() => currency);
 const lastQuote = shallowRef(quote.value);
 watch(quote, () => (lastQuote.value = quote.value ?? lastQuote.value));
 const breakdown = computed(() => (isLoading.value ? lastQuote.value : quote.value));
-const hasLines = computed(() => needsLines.value || Boolean(breakdown.value?.discount?.amount));
+const hasLines = computed(
+  () => needsLines.value || Boolean(breakdown.value?.discount?.amount || breakdown.value?.addOns),
+);
 
 function nameOf(typeId: string): string {
   return typeName(types.find(({ id }) => id === typeId)?.type ?? "");
@@ -51,6 +53,10 @@ function nameOf(typeId: string): string {
       <div v-if="breakdown.discount?.amount" class="row apart strong discount">
         <dt>{{ t("codeEntry.discount", { code: breakdown.promoCode ?? "" }) }}</dt>
         <dd class="number">{{ formatMoney(-breakdown.discount.amount, currency) }}</dd>
+      </div>
+      <div v-for="{ name, quantity, price } in breakdown.addOns" :key="name" class="row apart">
+        <dt>{{ quantity }} × {{ name }} ({{ formatPrice(price) }})</dt>
+        <dd class="number">{{ formatMoney(quantity * price.amount, currency) }}</dd>
       </div>
     </dl>
     <p class="row apart strong total">

@@ -6,6 +6,7 @@ import { userId } from "@/users/session";
 
 const BY_CODE: Record<string, Key> = {
   "sold-out": "ticketing.justSoldOut",
+  "add-on-unavailable": "addOns.unavailable",
   "in-carts": "ticketing.inCarts",
   "own-hold": "ticketing.ownHold",
   "price-changed": "ticketing.priceChanged",

@@ -3,6 +3,12 @@ import { useQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
+import {
+  pricesWithAddOns,
+  totalWithAddOns,
+  type AddOn,
+  type Totals,
+} from "@/ticketing/add-ons/selection";
 import { currentCart, matchingCart } from "@/ticketing/buying/cart";
 import { currentHold, resumesHold, type Item } from "@/ticketing/buying/purchase";
 import { includesFee, MAX_TICKETS } from "@/ticketing/offers";
@@ -20,6 +26,7 @@ export function useQuote(
   types: () => TicketType[],
   items: () => Item[],
   code: () => string | undefined = () => undefined,
+  addOns: () => AddOn[] = () => [],
 ) {
   const lines = computed(() =>
     types()
@@ -31,9 +38,10 @@ export function useQuote(
   );
   const hold = computed(() => currentHold(eventId));
   const cartPrices = computed(() => matchingCart(eventId, items(), code())?.prices);
+  const isResumed = computed(() => hold.value && resumesHold(hold.value, items(), code()));
   /** The prices of the buyer's unpaid order, or of a cart that no longer has the listed prices. */
   const reserved = computed(() => {
-    if (hold.value && resumesHold(hold.value, items(), code())) return hold.value.prices;
+    if (isResumed.value) return hold.value?.prices;
     const isListed = cartPrices.value?.lines.every(({ ticketTypeId, price }) =>
       types().some(({ id, basePrice }) => id === ticketTypeId && basePrice === price.amount),
     );
@@ -101,9 +109,33 @@ export function useQuote(
     },
     enabled: () => isNeeded.value,
   });
-  const quote = computed(() => heldPrices.value ?? (isNeeded.value ? query.data.value : undefined));
+  /** Add-ons need a breakdown, even if the tickets need no quote. */
+  const listedPrices = computed((): Totals | undefined => {
+    if (!items().some((item) => item.addOns)) return undefined;
+    const money = (amount: number) => ({ amount, currency: types()[0]?.currency ?? "" });
+    return {
+      lines: lines.value.map(({ type, count }) => ({
+        ticketTypeId: type.id,
+        quantity: count,
+        price: money(type.price),
+      })),
+      total: money(listedTotal.value),
+      net: money(listedTotal.value),
+      bookingFee: money(0),
+      discount: money(0),
+      taxes: [],
+    };
+  });
+  const quote = computed(() => {
+    const prices = heldPrices.value ?? (isNeeded.value ? query.data.value : listedPrices.value);
+    // Quotes and carts price only the tickets. An unpaid order has its add-ons already.
+    return prices && !(isResumed.value && reserved.value)
+      ? pricesWithAddOns(prices, items(), addOns())
+      : prices;
+  });
+  const withAddOns = (amount: number) => totalWithAddOns(amount, items(), addOns());
   const isMissing = computed(() => isNeeded.value && !quote.value);
-  const total = computed(() => quote.value?.total.amount ?? listedTotal.value);
+  const total = computed(() => quote.value?.total.amount ?? withAddOns(listedTotal.value));
 
   /**
    * Returns the total to send as `expectedTotal`. Waits for the quote if the total depends on it.
@@ -114,8 +146,9 @@ export function useQuote(
     if (quote.value || !decidesTotal.value) return shownTotal;
     const { data, error } = await query.refresh();
     if (!data) throw error ?? new ApiError(0, "no quote");
-    if (data.total.amount > shownTotal) throw new ApiError(409, "price", "", "price-changed");
-    return data.total.amount;
+    const quoted = withAddOns(data.total.amount);
+    if (quoted > shownTotal) throw new ApiError(409, "price", "", "price-changed");
+    return quoted;
   }
 
   return {

@@ -7,7 +7,7 @@ import OrderList from "@/ticketing/scanner/OrderList.vue";
 import type { Config, Direction, Ticket } from "@/ticketing/scanner/protocol";
 import { createNameSearch } from "@/ticketing/scanner/tickets";
 
-defineProps<{ config: Config; action: Direction }>();
+defineProps<{ config: Config; action: Direction | "redeem" }>();
 const emit = defineEmits<{ select: [tickets: Ticket[]] }>();
 
 const field = useTemplateRef("field");

@@ -8,14 +8,14 @@ import { formatMoment, ticketTypeName } from "@/ticketing/scanner/results";
 const { config, tickets, action } = defineProps<{
   config: Config;
   tickets: Ticket[];
-  action: Direction;
+  action: Direction | "redeem";
 }>();
 const emit = defineEmits<{ select: [tickets: Ticket[]] }>();
 
 const validTickets = computed(() => tickets.filter(({ revoked }) => !revoked));
 const arrivals = computed(() => validTickets.value.filter(({ presence }) => presence).length);
 const remaining = computed(() =>
-  validTickets.value.filter(({ presence }) => (presence === "inside") === (action === "out")),
+  validTickets.value.filter(({ presence, addOns }) => action === "redeem" ? addOns : (presence === "inside") === (action === "out")),
 );
 
 function describe(ticket: Ticket): string {
@@ -53,7 +53,7 @@ function describe(ticket: Ticket): string {
       </li>
     </ul>
     <button
-      v-if="remaining.length > 1"
+      v-if="remaining.length > 1 && action !== 'redeem'"
       type="button"
       class="button main"
       @click="emit('select', remaining)"

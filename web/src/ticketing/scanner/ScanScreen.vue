@@ -12,6 +12,8 @@ import NameSearch from "@/ticketing/scanner/NameSearch.vue";
 import OrderList from "@/ticketing/scanner/OrderList.vue";
 import OverrideForm from "@/ticketing/scanner/OverrideForm.vue";
 import type { Direction, Ticket } from "@/ticketing/scanner/protocol";
+import RedeemButtons from "@/ticketing/scanner/RedeemButtons.vue";
+import RedeemMode from "@/ticketing/scanner/RedeemMode.vue";
 import { isOverridable } from "@/ticketing/scanner/rules";
 import type { ScanRequest } from "@/ticketing/scanner/scanning";
 import type { Device } from "@/ticketing/scanner/store";
@@ -32,9 +34,10 @@ const isCameraOn = ref(false);
 const hasTorch = ref(false);
 const isTorchOn = ref(false);
 const action = ref<Direction>("in");
+const addOnId = ref("");
 const typedText = ref("");
 const dialog = shallowRef<Dialog>();
-const { current, history, undoable, scan, undo, addWalkIns, close } = useScans(
+const { current, history, undoable, scan, redeemAddOn, undo, addWalkIns, close } = useScans(
   () => device.config,
   () => emit("scanned"),
 );
@@ -50,7 +53,12 @@ const canShowOrder = computed(
 );
 
 function read(text: string): void {
-  if (text.trim() && !dialog.value) void scan({ action: action.value, text });
+  if (text.trim() && !dialog.value) submit({ action: action.value, text });
+}
+
+function submit(...requests: ScanRequest[]): void {
+  if (!addOnId.value) return void scan(...requests);
+  for (const request of requests) void redeemAddOn(request, addOnId.value);
 }
 
 function submitTypedText(): void {
@@ -60,7 +68,7 @@ function submitTypedText(): void {
 
 function scanAll(tickets: Ticket[], text?: string): void {
   dialog.value = undefined;
-  void scan(...tickets.map((ticket) => ({ action: action.value, ticket, text })));
+  submit(...tickets.map((ticket) => ({ action: action.value, ticket, text })));
 }
 
 async function showOrder(): Promise<void> {
@@ -121,12 +129,13 @@ useKeyboardWedge(useTemplateRef("field"));
         v-for="direction in ['in', 'out'] as const"
         :key="direction"
         type="button"
-        :class="['button', { main: action === direction }]"
-        :aria-pressed="action === direction"
-        @click="action = direction"
+        :class="['button', { main: !addOnId && action === direction }]"
+        :aria-pressed="!addOnId && action === direction"
+        @click="[action, addOnId] = [direction, '']"
       >
         {{ t(`scanner.mode.${direction}`) }}
       </button>
+      <RedeemMode v-if="device.config.addOns" v-model="addOnId" :add-ons="device.config.addOns" />
     </div>
     <div class="controls">
       <button
@@ -177,6 +186,12 @@ useKeyboardWedge(useTemplateRef("field"));
     </div>
 
     <VerdictScreen v-if="current" :result="current.result" @close="close">
+      <RedeemButtons
+        v-if="outcome"
+        :config="device.config"
+        :outcome
+        @redeem="redeemAddOn(outcome.request, $event)"
+      />
       <button v-if="canShowOrder" type="button" class="button" @click="showOrder">
         {{ t("scanner.showOrder", { count: outcome?.orderSize ?? 0 }) }}
       </button>
@@ -201,7 +216,7 @@ useKeyboardWedge(useTemplateRef("field"));
       <NameSearch
         v-if="dialog?.kind === 'search'"
         :config="device.config"
-        :action
+        :action="addOnId ? 'redeem' : action"
         @select="scanAll"
       />
       <template v-else-if="dialog?.kind === 'order'">

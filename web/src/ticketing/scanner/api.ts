@@ -4,6 +4,7 @@ import { sendRequest } from "@/api/request";
 import type {
   Config,
   OnlineVerdict,
+  RedemptionVerdict,
   ScanInput,
   SyncPage,
   Ticket,
@@ -34,6 +35,19 @@ export function requestVerdict(token: string, scan: ScanInput) {
 export function uploadScans(token: string, scans: ScanInput[]) {
   const request = { scans, deviceTime: Date.now() };
   return post<{ results: UploadResult[] }>("scan-batches", token, request);
+}
+
+export function requestRedemption(token: string, scan: ScanInput) {
+  const signal = AbortSignal.timeout(VERDICT_TIMEOUT_MS);
+  type Response = { verdict: RedemptionVerdict; ticket?: Ticket };
+  return post<Response>("redemptions", token, { ...scan, isUndone: false }, signal);
+}
+
+/** An undo has its own ID on the device, and the ID of its redemption on the server. */
+export function uploadRedemptions(token: string, scans: ScanInput[]) {
+  const redemptions = scans.map((scan) => ({ ...scan, id: scan.undoes ?? scan.id }));
+  const request = { redemptions, deviceTime: Date.now() };
+  return post<{ results: UploadResult[] }>("redemption-batches", token, request);
 }
 
 export function requestOrder(token: string, code: string) {

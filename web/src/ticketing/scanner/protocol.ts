@@ -37,6 +37,13 @@ export interface TableBooking {
   isNoShow?: boolean;
 }
 
+/** A ticket's units of one add-on, and the redemptions that use them up. */
+export interface TicketAddOn {
+  id: string;
+  quantity: number;
+  redemptions: { id: string; at: number }[];
+}
+
 export interface Ticket extends Whereabouts {
   id: string;
   typeId: string;
@@ -49,6 +56,7 @@ export interface Ticket extends Whereabouts {
   /** The guest list's cut-off. */
   validUntil?: number;
   table?: TableBooking;
+  addOns?: TicketAddOn[];
   /** Only lead devices receive `name`, `group` and `isGuest`. */
   name?: string;
   /** Equal for the tickets of an order that has several. */
@@ -73,6 +81,8 @@ export type Verdict =
   | "other-event"
   | "unknown";
 
+export type RedemptionVerdict = Verdict | "not-bought" | "redeemed";
+
 export interface EventSummary {
   title: string;
   startsAt?: number;
@@ -85,6 +95,7 @@ export interface Config {
   event: EventSummary & { id: string };
   rules: Rules;
   ticketTypes: { id: string; name: string }[];
+  addOns?: { id: string; name: string }[];
   keys: { kid: string; x: string }[];
   serverTime: number;
 }
@@ -113,7 +124,7 @@ export interface SyncPage {
 export interface ScanInput {
   id: string;
   sequence: number;
-  action: Direction | "undo" | "walk-in";
+  action: Direction | "undo" | "walk-in" | "redeem";
   deviceTime: number;
   clockOffset: number;
   code?: string;
@@ -122,6 +133,9 @@ export interface ScanInput {
   overrideBy?: string;
   undoes?: string;
   count?: number;
+  /** Only in a redemption. One that is undone hands out nothing. */
+  addOnId?: string;
+  isUndone?: boolean;
   verdict?: Verdict;
   isOnline?: boolean;
   gateId?: string;

@@ -19,7 +19,7 @@ import type {
   Whereabouts,
 } from "@/ticketing/scanner/protocol";
 import { verdict } from "@/ticketing/scanner/rules";
-import { findByShortCode } from "@/ticketing/scanner/shortCode";
+import { findByShortCode, sealedAddOns } from "@/ticketing/scanner/shortCode";
 import { signedTypeId } from "@/ticketing/scanner/signature";
 import {
   database,
@@ -118,7 +118,12 @@ export async function judgeLocally(
   if (!known) return { verdict: request.overrideReason ? "accepted" : "unverified" };
   const stored = await (await database()).get("tickets", known.id);
   const ticket = await withOwnScans(
-    stored ?? request.ticket ?? { id: known.id, typeId: known.typeId },
+    stored ??
+      request.ticket ?? {
+        id: known.id,
+        typeId: known.typeId,
+        addOns: await sealedAddOns(known.id),
+      },
   );
   if (request.overrideReason) return { verdict: "accepted", ticket };
   const scan = {
@@ -170,12 +175,12 @@ async function askServer(device: Device, local: Outcome): Promise<Outcome> {
   }
 }
 
-async function remember(transaction: Transaction, ticket: Ticket): Promise<void> {
+export async function remember(transaction: Transaction, ticket: Ticket): Promise<void> {
   const store = transaction.objectStore("tickets");
   await store.put({ group: (await store.get(ticket.id))?.group, ...ticket });
 }
 
-function withReadyDevice<T>(task: (device: Device) => Promise<T>): Promise<T> {
+export function withReadyDevice<T>(task: (device: Device) => Promise<T>): Promise<T> {
   return withLock("scan", async () => {
     const device = await readDevice();
     if (!device || statusOf(device) !== "ready") throw new NotReadyError();
@@ -190,7 +195,7 @@ async function hasQueuedScans(ticketId: string): Promise<boolean> {
 }
 
 /** Adds a scan to the upload queue. `describeChange` receives the scan's corrected time. */
-async function append(
+export async function append(
   transaction: Transaction,
   fields: Omit<ScanInput, "id" | "sequence" | "deviceTime" | "clockOffset">,
   ticketId?: string,

@@ -22,6 +22,12 @@ export async function findByShortCode(shortCode: string): Promise<Ticket | undef
   return { id: `ticket_${uuid}`, typeId: row.typeId, generation: 0 };
 }
 
+/** Returns the add-ons of a ticket that the device knows only as a sealed row. */
+export async function sealedAddOns(ticketId: string): Promise<Ticket["addOns"]> {
+  const rowId = `sealed_${(await sha256(ticketId)).slice(0, HASH_LENGTH)}`;
+  return (await (await database()).get("tickets", rowId))?.addOns;
+}
+
 async function sha256(text: string): Promise<string> {
   const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(text));
   return Array.from(new Uint8Array(digest), (byte) => byte.toString(16).padStart(2, "0")).join("");

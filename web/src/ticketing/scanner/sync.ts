@@ -1,5 +1,5 @@
 /** Uploads the scan queue, and downloads changes to the rules and tickets. */
-import { requestSyncPage, uploadScans } from "@/ticketing/scanner/api";
+import { requestSyncPage, uploadRedemptions, uploadScans } from "@/ticketing/scanner/api";
 import { serverClock } from "@/ticketing/scanner/clock";
 import { queueAgain, stopIfRejected } from "@/ticketing/scanner/device";
 import type { Ticket, UploadResult } from "@/ticketing/scanner/protocol";
@@ -52,16 +52,26 @@ async function uploadQueue(device: Device, onStorageError: (error: unknown) => v
   let isUploaded = true;
   for (const [eventId, { token }] of Object.entries(device.pairings)) {
     const scans = queue.filter((scan) => scan.eventId === eventId);
-    await upload(token, scans, onStorageError).catch(() => (isUploaded = false));
+    for (const send of [uploadScans, uploadRedemptions]) {
+      const own = scans.filter(
+        ({ input }) => (input.action === "redeem") === (send !== uploadScans),
+      );
+      await upload(send, token, own, onStorageError).catch(() => (isUploaded = false));
+    }
   }
   return isUploaded;
 }
 
-async function upload(token: string, scans: StoredScan[], onError: (error: unknown) => void) {
+async function upload(
+  send: typeof uploadScans,
+  token: string,
+  scans: StoredScan[],
+  onError: (error: unknown) => void,
+) {
   for (let start = 0; start < scans.length; start += BATCH_SIZE) {
     const batch = scans.slice(start, start + BATCH_SIZE);
     const inputs = batch.map(({ input }) => input);
-    const { results } = await uploadScans(token, inputs);
+    const { results } = await send(token, inputs);
     // Continue after a failed write, so that a device with full storage still uploads everything.
     await write((transaction) => acknowledge(transaction, batch, results)).catch(onError);
   }

@@ -6,6 +6,8 @@ import { announce } from "@/kit/toasts";
 import { withBarredWarning } from "@/ticketing/scanner/barred";
 import { signal } from "@/ticketing/scanner/feedback";
 import type { Config } from "@/ticketing/scanner/protocol";
+import { redeem, undoRedemption } from "@/ticketing/scanner/redeeming";
+import { describeRedemption } from "@/ticketing/scanner/redemptionResults";
 import { describeOutcomes, type Result } from "@/ticketing/scanner/results";
 import {
   countWalkIns,
@@ -27,7 +29,7 @@ export function useScans(config: () => Config, onChange: () => void) {
   /** The latest results, newest first. A fast queue can replace a result before it is read. */
   const history = shallowRef<Result[]>([]);
   /** The accepted scans of the latest action. */
-  const undoable = shallowRef<Outcome[]>([]);
+  const undoable = shallowRef<Pick<Outcome, "scan">[]>([]);
   let closeTimer: ReturnType<typeof setTimeout> | undefined;
 
   function close(): void {
@@ -41,8 +43,8 @@ export function useScans(config: () => Config, onChange: () => void) {
     history.value = [result, ...history.value].slice(0, HISTORY_LENGTH);
     signal(result.tone);
     announce([result.title, result.subject, result.reason].filter(Boolean).join(". "));
-    const hasOrder = (outcome?.orderSize ?? 1) > 1;
-    if (result.tone === "good" && !hasOrder) closeTimer = setTimeout(close, ACCEPTED_DISPLAY_MS);
+    const hasActions = (outcome?.orderSize ?? 1) > 1 || outcome?.ticket?.addOns;
+    if (result.tone === "good" && !hasActions) closeTimer = setTimeout(close, ACCEPTED_DISPLAY_MS);
   }
 
   function showError(error: unknown): void {
@@ -74,12 +76,21 @@ export function useScans(config: () => Config, onChange: () => void) {
     });
   }
 
+  function redeemAddOn(request: ScanRequest, addOnId: string): Promise<void> {
+    return run(async () => {
+      undoable.value = [];
+      const outcome = await redeem(request, addOnId);
+      if (outcome.verdict === "accepted") undoable.value = [outcome];
+      show(describeRedemption(config(), outcome));
+    });
+  }
+
   function undo(): Promise<void> {
     // A scan that is still in progress must not become the target.
     const targets = undoable.value;
     undoable.value = [];
     return run(async () => {
-      for (const outcome of targets) await undoScan(outcome.scan);
+      for (const { scan } of targets) await (scan.input.addOnId ? undoRedemption : undoScan)(scan);
       show({ tone: "warn", icon: "back", title: t("scanner.undone") });
     });
   }
@@ -92,5 +103,5 @@ export function useScans(config: () => Config, onChange: () => void) {
   }
 
   onScopeDispose(close);
-  return { current, history, undoable, scan, undo, addWalkIns, close };
+  return { current, history, undoable, scan, redeemAddOn, undo, addWalkIns, close };
 }

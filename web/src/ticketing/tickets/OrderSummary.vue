@@ -2,6 +2,7 @@
 /** An order's tickets with their prices, its total with fee and VAT, and any refund. */
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
+import TicketAddOns from "@/ticketing/add-ons/TicketAddOns.vue";
 import { typeName } from "@/ticketing/offers";
 import PriceBreakdown from "@/ticketing/prices/PriceBreakdown.vue";
 import TableSummary from "@/ticketing/tables/TableSummary.vue";
@@ -26,6 +27,7 @@ function describe(ticket: Ticket): string {
     <div v-for="ticket in order.tickets" :key="ticket.id" class="row apart">
       <div>
         <p>{{ typeName(ticket.type) }}</p>
+        <TicketAddOns :ticket="ticket" />
         <p class="quiet small">{{ describe(ticket) }}</p>
         <OrderAnswers :order="order" :ticket-id="ticket.id" />
       </div>

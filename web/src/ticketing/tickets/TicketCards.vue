@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Valid tickets with their QR codes. The slot holds further actions for a ticket. */
 import { t } from "@/kit/language";
+import TicketAddOns from "@/ticketing/add-ons/TicketAddOns.vue";
 import { typeName } from "@/ticketing/offers";
 import TicketCode from "@/ticketing/tickets/TicketCode.vue";
 import type { Ticket } from "@/ticketing/types";
@@ -21,6 +22,7 @@ useWakeLock(() => tickets.length > 0);
         </p>
         <p class="name">{{ ticket.attendeeName }}</p>
         <p class="strong">{{ typeName(ticket.type) }}</p>
+        <TicketAddOns :ticket="ticket" />
         <p>
           <button type="button" class="button" @click="emit('open', ticket)">
             {{ t("confirmation.fullScreen") }}

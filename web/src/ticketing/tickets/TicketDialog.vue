@@ -5,6 +5,7 @@ import { formatVenue, type Event } from "@/events/queries";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
+import TicketAddOns from "@/ticketing/add-ons/TicketAddOns.vue";
 import { typeName } from "@/ticketing/offers";
 import TableSeat from "@/ticketing/tables/TableSeat.vue";
 import { ensureTicketCached } from "@/ticketing/tickets/offlineCache";
@@ -63,6 +64,7 @@ function next(): void {
         <p class="name">{{ ticket.attendeeName }}</p>
         <p class="strong">{{ typeName(ticket.type) }}</p>
         <TableSeat v-if="ticket.table" :seat="ticket.table" :event="event" />
+        <TicketAddOns :ticket="ticket" />
         <TicketGate :key="ticket.id" :ticket-id="ticket.id" :holder-id="ticket.userId" />
         <p v-if="event">{{ formatDay(event) }} · {{ formatTimeRange(event) }}</p>
         <p v-if="event">{{ formatVenue(event) }}</p>

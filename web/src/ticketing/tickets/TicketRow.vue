@@ -5,6 +5,7 @@ import type { Event } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
+import TicketAddOns from "@/ticketing/add-ons/TicketAddOns.vue";
 import { typeName } from "@/ticketing/offers";
 import { useSaleTerms, useTicketTypes } from "@/ticketing/queries";
 import TableSeat from "@/ticketing/tables/TableSeat.vue";
@@ -74,6 +75,7 @@ const note = computed(() => {
         <span class="quiet small line">
           {{ [typeName(ticket.type), ticketStatusLabel(ticket)].filter(Boolean).join(" · ") }}
         </span>
+        <TicketAddOns :ticket="ticket" />
         <span class="quiet small line">
           {{
             ticket.isReceived

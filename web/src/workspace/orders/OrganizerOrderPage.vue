@@ -9,6 +9,7 @@ import { formatMoney } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
 import { useIsOrganizerSuspended } from "@/moderation/status";
 import { can } from "@/teams/acting";
+import TicketAddOns from "@/ticketing/add-ons/TicketAddOns.vue";
 import { typeName } from "@/ticketing/offers";
 import { usePollForDocuments } from "@/ticketing/orders/documents";
 import OrderDocuments from "@/ticketing/orders/OrderDocuments.vue";
@@ -142,6 +143,7 @@ const isSuspended = useIsOrganizerSuspended();
                 {{ [typeName(ticket.type), ...ticketStates(ticket)].join(" · ") }}
                 <template v-if="ticket.generation">· {{ t("orders.reissued") }}</template>
               </p>
+              <TicketAddOns :ticket="ticket" />
               <OrderAnswers :order="data" :ticket-id="ticket.id" />
             </div>
             <div class="row">

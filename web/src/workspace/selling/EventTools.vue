@@ -10,6 +10,7 @@ import { useSalesUpdates } from "@/ticketing/sales/sales";
 import GuestReservations from "@/workspace/door/GuestReservations.vue";
 import { useQueryParameter, type OrganizedEvent } from "@/workspace/eventFilter";
 import QuestionList from "@/workspace/questions/QuestionList.vue";
+import AddOnList from "@/workspace/selling/add-ons/AddOnList.vue";
 import CodeList from "@/workspace/selling/codes/CodeList.vue";
 import PromoterList from "@/workspace/selling/promoters/PromoterList.vue";
 import SaleSettings from "@/workspace/selling/SaleSettings.vue";
@@ -46,6 +47,13 @@ const isSuspended = useIsOrganizerSuspended();
   </QueryResult>
   <QueryResult v-else-if="tab === 'tables'" v-slot="{ data }" :query="types">
     <ZoneList :event-id="event.eventId" :event-currency="data[0]?.currency" />
+  </QueryResult>
+  <QueryResult v-else-if="tab === 'add-ons'" v-slot="{ data }" :query="types">
+    <AddOnList
+      :event-id="event.eventId"
+      :time-zone="event.timeZone ?? 'UTC'"
+      :currency="data[0]?.currency"
+    />
   </QueryResult>
   <PromoterList
     v-else-if="tab === 'promoters'"

@@ -5,6 +5,7 @@ const TABS = [
   ["codes", "edit-events"],
   ["tables", "edit-events"],
   ["promoters", "read-sales"],
+  ["add-ons", "read-sales"],
   ["waiting-list", "read-orders"],
   ["questions", "edit-events"],
   ["settings", "edit-events"],
