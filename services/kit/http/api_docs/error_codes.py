@@ -79,7 +79,7 @@ MEANINGS: Final = {
     "already-resold": "The next buyer has paid for the listed ticket.",
     "age-changed": "The event's minimum age is higher than the confirmed one.",
     "already-waiting": "The user is on this waiting list with another quantity.",
-    "add-on-unavailable": "An add-on is sold out, or is not offered with the ticket type.",
+    "add-on-unavailable": "An add-on is sold out or not on sale.",
     "add-on-ordered": "Units of the add-on are sold or reserved. Take it off sale instead.",
     "amount-changed": "The refund differs from the expected one. Request a new quote.",
     "amounts-changed": "The debts, refunds or payouts have changed since they were reviewed.",
