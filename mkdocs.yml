@@ -65,6 +65,7 @@ nav:
           - guides/checkout-questions.md
           - guides/promo-codes.md
           - guides/tables.md
+          - guides/add-ons.md
           - guides/audience.md
           - guides/send-a-campaign.md
           - guides/sales-by-source.md

@@ -94,6 +94,18 @@ class Promoter(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     is_standing: bool = False
 
 
+class AddOn(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """An add-on. `buyers` are the promoters' buyers who add one unit to their ticket."""
+
+    name: str
+    price: float
+    vat_rate: float
+    description: str | None = None
+    capacity: int | None = None
+    max_per_ticket: int = 1
+    buyers: tuple[str, ...] = ()
+
+
 class SellingTools(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The selling tools of a demo event.
 
@@ -105,6 +117,7 @@ class SellingTools(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     capacity: int | None = None
     codes: tuple[PromoCode, ...] = ()
+    add_ons: tuple[AddOn, ...] = ()
     promoters: tuple[Promoter, ...] = ()
     waiting: dict[str, int] = {}
     has_resale: bool = False

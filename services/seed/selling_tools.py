@@ -1,4 +1,4 @@
-"""Creates the promo codes, promoters, waiting list, resale and transfer of a demo event."""
+"""Creates a demo event's promo codes, add-ons, promoters, waiting list, resale and transfer."""
 
 from dataclasses import dataclass
 from typing import Any
@@ -39,8 +39,9 @@ class SellingToolsSeed:
             await self._send("PUT", f"{self._path}/capacity", self._organizer, body)
         for code in self.tools.codes:
             await self._create_code(code, type_ids)
+        choices = await self._create_add_ons()
         for promoter in self.tools.promoters:
-            await self._add_promoter(promoter, first_type_id)
+            await self._add_promoter(promoter, first_type_id, choices)
         for username, quantity in self.tools.waiting.items():
             path = f"ticket-types/{first_type_id}/waiting-list-entry"
             await self._send("PUT", path, self.sale.sessions[username], {"quantity": quantity})
@@ -55,7 +56,26 @@ class SellingToolsSeed:
         }
         await self._send("POST", f"{self._owner_path(code)}/promo-codes", self._organizer, body)
 
-    async def _add_promoter(self, promoter: Promoter, type_id: str) -> None:
+    async def _create_add_ons(self) -> dict[str, list[object]]:
+        """Return the add-ons that each buyer orders, by username."""
+        choices: dict[str, list[object]] = {}
+        for add_on in self.tools.add_ons:
+            body = {
+                "name": add_on.name,
+                "description": add_on.description,
+                "price": add_on.price,
+                "vatRate": add_on.vat_rate,
+                "capacity": add_on.capacity,
+                "maxPerTicket": add_on.max_per_ticket,
+            }
+            created = await self._send("POST", f"{self._path}/add-ons", self._organizer, body)
+            for username in add_on.buyers if created else ():
+                choices.setdefault(username, []).append({"addOnId": created["id"], "quantity": 1})
+        return choices
+
+    async def _add_promoter(
+        self, promoter: Promoter, type_id: str, add_ons: dict[str, list[object]]
+    ) -> None:
         body = {
             "name": promoter.name,
             "ref": promoter.ref,
@@ -64,9 +84,10 @@ class SellingToolsSeed:
         await self._send("POST", f"{self._owner_path(promoter)}/promoters", self._organizer, body)
         for username in promoter.buyers:
             buyer = self.sale.sessions[username]
+            item = {"ticketTypeId": type_id, "attendeeName": ACCOUNTS[username].name}
             purchase = {
                 "userId": buyer.id,
-                "items": [{"ticketTypeId": type_id, "attendeeName": ACCOUNTS[username].name}],
+                "items": [{**item, "addOns": add_ons.get(username)}],
                 "successUrl": f"{self.sale.api.gateway}/",
                 "cancelUrl": f"{self.sale.api.gateway}/",
                 "code": promoter.code,

@@ -174,6 +174,8 @@ async def test_selling_tools_seed_creates_promoter_sales_transfer_and_waiting_li
     assert {code["code"]: code["uses"] for code in codes} == {"AMARENA20": 2, "CILIEGIA": 0}
     promoters = (await api.get(f"{promoted}/promoters", organizer))["items"]
     assert {promoter["ref"]: promoter["orders"] for promoter in promoters} == {"teo": 2, "lella": 1}
+    add_ons = (await api.get(f"{promoted}/add-ons", organizer))["items"]
+    assert [add_on.get("available") for add_on in add_ons] == [78, None, 9]
     recipient = sessions["franka"]
     (transfer,) = (await api.get(f"ticketing/users/{recipient.id}/transfers", recipient))["items"]
     assert (transfer["direction"], transfer["status"]) == ("received", "accepted")

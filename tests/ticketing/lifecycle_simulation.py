@@ -11,6 +11,7 @@ from services.ticketing.door.application.admissions import UnsignedTicket
 from services.ticketing.door.domain.settings import DoorSettings
 from services.ticketing.door.domain.verdicts import Reentry
 from services.ticketing.transfers.application.transfers import Attendee
+from ticketing import simulation_add_ons
 from ticketing.money_audit import audit
 from ticketing.money_harness import EVENT_LENGTH, Platform, as_user
 from ticketing.money_simulation import POLICY, SELLERS, SETTINGS, Listing, Sale
@@ -54,11 +55,13 @@ WEIGHTS = {
     "bar_holder": 1,
     "restrict_event": 1,
     "lift_measures": 6,
+    **simulation_add_ons.WEIGHTS,
 }
 OUTCOMES = {
     *("check-in before the start", "check-in during the event"),
     *("re-entry", "move after a check-in", "return by a holder", "listing after a price cut"),
     *("withdrawal after a move", "price rise during a checkout"),
+    *simulation_add_ons.OUTCOMES,
 }
 
 
@@ -245,6 +248,12 @@ class LifecycleSimulation(SellingSimulation):
 
     async def miss_cut_off(self) -> bool:
         return await self.tables.miss_cut_off()
+
+    async def sell_add_ons(self) -> bool:
+        return await simulation_add_ons.sell(self)
+
+    async def redeem_add_on(self) -> bool:
+        return await simulation_add_ons.redeem(self)
 
     async def switch_resale(self) -> bool:
         """Switch resale off, which returns the listed tickets. Mostly switch it on again."""

@@ -695,7 +695,9 @@ class Simulation:
 def _check_fee(sale: Sale, order: Order, payment: Object) -> None:
     assert payment["amount"] == sale.subtotal + order.booking_fee, order
     exact_fee = sale.subtotal * SETTINGS.fee_rate / 10_000 + SETTINGS.fixed_fees[order.currency]
-    rounding = money.step(order.currency) / 2
+    # The fees of the tickets and of the add-ons are rounded separately.
+    has_add_ons = any(ticket.add_ons for ticket in order.tickets)
+    rounding = money.step(order.currency) / (1 if has_add_ons else 2)
     fee = order.booking.totals.fee
     is_lost = payment["dispute"] and payment["dispute"]["status"] == "lost"
     refunded = payment["amount_refunded"] + sale.paid_by_bank

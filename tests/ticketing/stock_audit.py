@@ -15,7 +15,7 @@ HELD = ("PENDING_PAYMENT",)
 SOLD = ("ACTIVE", "USED", "DISPUTED")
 COLLECTIONS = (
     *("events", "ticket_types", "orders", "allotments"),
-    *("promo_codes", "waiting_list", "ticket_transfers"),
+    *("promo_codes", "waiting_list", "ticket_transfers", "add_ons"),
 )
 
 
@@ -39,6 +39,7 @@ class StockAudit:
     promo_codes: list[Document]
     waiting_list: list[Document]
     ticket_transfers: list[Document]
+    add_ons: list[Document]
 
     @cached_property
     def tickets(self) -> list[Document]:
@@ -51,6 +52,19 @@ class StockAudit:
         self.check_face_values()
         self.check_codes()
         self.check_holders()
+        self.check_add_ons()
+
+    def check_add_ons(self) -> None:
+        """Check that a unit is taken while its ticket is held, sold or listed, or once redeemed."""
+        taken: Counter[str] = Counter()
+        for ticket in self.tickets:
+            is_owned = ticket["status"] in HELD + SOLD or "listedAt" in ticket
+            for add_on in ticket.get("addOns", ()):
+                redeemed = len(add_on.get("redemptions", ()))
+                assert redeemed <= add_on["quantity"], ticket
+                taken[add_on["id"]] += add_on["quantity"] if is_owned else redeemed
+        for add_on in self.add_ons:
+            assert add_on["taken"] == taken[add_on["_id"]] <= add_on["capacity"], add_on
 
     def check_counters(self) -> None:
         """Check `capacity = free + held + allotted + sold`, and the capacity of each event."""
@@ -108,7 +122,8 @@ class StockAudit:
         listings = {row["_id"]: row for row in self.allotments if row["kind"] == "resale"}
         for ticket in self.tickets:
             booking_fee = ticket.get("fee", 0) if ticket.get("passesFee") else 0
-            face_value = ticket["price"] - booking_fee + ticket.get("discount", 0)
+            add_ons = sum(item["unitPrice"] * item["quantity"] for item in ticket.get("addOns", ()))
+            face_value = ticket["price"] - add_ons - booking_fee + ticket.get("discount", 0)
             listing = listings.get(ticket.get("allotmentId"))
             if listing and listing["listedTicketId"] == ticket["id"]:
                 assert face_value >= listing["faceValue"], ticket

@@ -155,6 +155,10 @@ events:
     - {code: AMARENA20, percent_off: 20, max_uses: 50}
     - {code: CILIEGIA, ticket_types: [Friends of the house]}
     - {code: HABITUE, percent_off: 10, is_standing: true}
+    add_ons:
+    - {name: Cloakroom, price: 2.5, vat_rate: 22, capacity: 80, description: One coat or bag, buyers: [priya_n, selin]}
+    - {name: Amarena spritz, price: 7, vat_rate: 10, max_per_ticket: 3, buyers: [priya_n, dayo]}
+    - {name: Fast lane, price: 5, vat_rate: 22, capacity: 10, description: Skip the queue, buyers: [dayo]}
     promoters:
     - {name: Teo Lampara, ref: teo, code: AMARENA20, commission_percent: 8, buyers: [priya_n, dayo]}
     - {name: Lella Lamé, ref: lella, commission_percent: 10, is_standing: true, buyers: [selin]}

@@ -1,6 +1,5 @@
 """What happens to add-ons when their event, ticket or buyer changes."""
 
-from datetime import timedelta
 
 from in_process.backend import Backend
 from ticketing.add_ons.bar import DRINK, Bar, upload
@@ -20,7 +19,9 @@ async def test_add_ons_follow_a_transfer_and_a_reissue(backend: Backend) -> None
     await upload(phone, bar.redemption(ticket["code"]))
     assert await bar.conflicts() == ["replaced"]
     received = await bar.ticket(ticket["id"], friend)
-    assert received["addOns"] == [{"id": bar.drink_id, "name": "Drink", "quantity": 2, "redeemed": 1}]
+    assert received["addOns"] == [
+        {"id": bar.drink_id, "name": "Drink", "quantity": 2, "redeemed": 1}
+    ]
 
     await bar.sale.call("POST", f"/tickets/{ticket['id']}/reissue", generation=1)
     assert await bar.redeem(phone, received["code"]) == "replaced"
@@ -76,12 +77,25 @@ async def test_dispute_suspends_add_ons_and_erasure_keeps_their_figures(backend:
     await bar.sale.dispute(order["id"], page)
     assert await bar.redeem(phone, code) == "disputed"
 
-    path = f"/internal/users/{bar.buyer.id}/export"
+    path = f"/internal/people/{bar.buyer.id}"
     export = await backend.ticketing("GET", path, headers=await backend.service())
     assert '"name":"Drink","quantity":2,"redeemedAt":["' in export.text
     await backend.delete_account(bar.buyer)
     await backend.drain()
     assert await bar.figures() == (3, 2, 1, 12)
+
+
+async def test_move_keeps_redemptions_and_the_full_withdrawal(backend: Backend) -> None:
+    bar = await Bar.open(backend)
+    ticket = await bar.held_ticket(2)
+    phone = await bar.phone()
+    assert await bar.redeem(phone, ticket["code"]) == "accepted"
+
+    await bar.sale.edit(days=20, location=OTHER_VENUE)
+
+    assert await bar.redeem(phone, ticket["code"]) == "too-early"
+    quote = await bar.sale.call("GET", f"/orders/{ticket['orderId']}/return-quote", bar.buyer)
+    assert (quote["amount"]["amount"], await bar.figures()) == (27, (3, 2, 1, 12))
 
 
 async def test_add_ons_follow_their_event(backend: Backend) -> None:
@@ -98,16 +112,11 @@ async def test_add_ons_follow_their_event(backend: Backend) -> None:
         assert (await sale.visit("add-ons")).status_code == 404
         await backend.restrict(*target[:2])
 
-    sale.start += timedelta(hours=3)
-    await sale.edit(days=-10)
-    assert await bar.redeem(phone, ticket["code"]) == "accepted"
-    await sale.edit(days=20, location=OTHER_VENUE)
-    assert await bar.redeem(phone, ticket["code"]) == "too-early"
-    quote = await sale.call("GET", f"/orders/{ticket['orderId']}/return-quote", bar.buyer)
-    assert quote["amount"]["amount"] == 27
+    await sale.edit(days=-3)
+    assert (await bar.ticket(ticket["id"]))["addOns"] == ticket["addOns"]
 
     await sale.cancel_or_delete()
-    await wait_for(bar.figures, (4, 1, 1, 0))
+    await wait_for(bar.figures, (5, 0, 0, 0))
     assert (await sale.send("POST", "add-ons", **DRINK | {"name": "Late"})).status_code == 409
     await sale.cancel_or_delete()
     assert (await sale.visit("add-ons")).status_code in {403, 404}

@@ -79,7 +79,9 @@ async def test_add_on_has_its_own_receipt_line_vat_and_fee(platform: Platform) -
     await audit(platform)
 
 
-async def test_free_ticket_with_an_add_on_is_paid_and_bears_the_fixed_fee(platform: Platform) -> None:
+async def test_free_ticket_with_an_add_on_is_paid_and_bears_the_fixed_fee(
+    platform: Platform,
+) -> None:
     order = await platform.check_out([], items=[await offer(platform, price=0)])
     assert order.status == "PENDING"
     totals = (await pay(platform, order)).booking.totals
@@ -91,7 +93,9 @@ async def test_partial_return_credits_each_vat_rate(platform: Platform) -> None:
     await platform.pod.core.events.set_refund_policy(EVENT, (Tier(0, 50),))
     order = await buy(platform, item)
 
-    await platform.pod.refunds.return_tickets(as_user(order.user_id), order.id, [order.tickets[0].id], 16.1)
+    await platform.pod.refunds.return_tickets(
+        as_user(order.user_id), order.id, [order.tickets[0].id], 16.1
+    )
     await platform.run_jobs()
 
     _, credit_note = await receipts(platform)
@@ -100,12 +104,16 @@ async def test_partial_return_credits_each_vat_rate(platform: Platform) -> None:
     await audit(platform)
 
 
-async def test_price_cut_reduces_the_resale_refund_of_the_admission_only(platform: Platform) -> None:
+async def test_price_cut_reduces_the_resale_refund_of_the_admission_only(
+    platform: Platform,
+) -> None:
     item = await offer(platform, quantity=1)
     order = await buy(platform, item)
     await platform.database["ticket_types"].update_one({}, {"$set": {"price": 1_000}})
 
-    terms, _ = await platform.pod.waiting_list.resales.quote(as_user(order.user_id), order.tickets[0].id)
+    terms, _ = await platform.pod.waiting_list.resales.quote(
+        as_user(order.user_id), order.tickets[0].id
+    )
 
     assert (terms.face_value, terms.refund) == (1_000, 2_220)
     assert terms.max_fee > 0
@@ -156,7 +164,9 @@ async def test_vat_that_the_previous_release_booked_is_corrected_before_the_payo
     platform: Platform,
 ) -> None:
     order = await platform.check_out([], items=[await offer(platform)])
-    stored = await platform.database["orders"].find_one_and_update({}, {"$unset": {"tickets.0.addOns": ""}})
+    stored = await platform.database["orders"].find_one_and_update(
+        {}, {"$unset": {"tickets.0.addOns": ""}}
+    )
     await pay(platform, order)
     add_ons = {"tickets.0.addOns": (stored or {})["tickets"][0]["addOns"]}
     await platform.database["orders"].update_one({}, {"$set": add_ons})

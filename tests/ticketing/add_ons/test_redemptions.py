@@ -15,7 +15,9 @@ async def test_each_unit_is_redeemed_once_and_checks_no_one_in(backend: Backend)
     phones = [await bar.phone(), await bar.phone()]
     first = phones[0]
 
-    assert [await bar.redeem(first, ticket["code"], id="same") for _ in range(2)] == ["accepted"] * 2
+    assert [await bar.redeem(first, ticket["code"], id="same") for _ in range(2)] == [
+        "accepted"
+    ] * 2
     verdicts = await asyncio.gather(*(bar.redeem(phone, ticket["code"]) for phone in phones * 2))
     assert sorted(verdicts) == ["accepted", "redeemed", "redeemed", "redeemed"]
     assert await bar.redeem(first, plain["code"]) == "not-bought"
@@ -74,7 +76,11 @@ async def test_offline_redemptions_merge_and_the_excess_is_a_conflict(backend: B
     assert await upload(phone, late, {"id": "x"}, late) == ["stored", "invalid", "duplicate"]
     await upload(await bar.phone(), *early)
     (conflict,) = (await bar.sale.call("GET", "add-on-sales"))["conflicts"]
-    assert (conflict["id"], conflict["kind"], conflict["deviceName"]) == (late["id"], "duplicate", "Bar")
+    assert (conflict["id"], conflict["kind"], conflict["deviceName"]) == (
+        late["id"],
+        "duplicate",
+        "Bar",
+    )
     assert (await bar.figures())[2] == 2
 
     # After a restore or a new pairing, a device uploads everything again.

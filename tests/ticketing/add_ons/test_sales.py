@@ -19,7 +19,8 @@ async def test_organizer_manages_add_ons_and_buyers_see_those_on_sale(backend: B
     path = f"add-ons/{bar.drink_id}"
     assert error_of(await sale.send("POST", "add-ons", name="drink", price=1))[1] == "name-taken"
     too_cheap = await sale.send("POST", "add-ons", name="Ice", price=0.01)
-    assert (too_cheap.status_code, too_cheap.json()["field"]) == (400, "price")
+    assert too_cheap.status_code == 400
+    assert "price: expected 0, or at least" in too_cheap.text
     coat = await sale.call("POST", "add-ons", name="Cloakroom", price=2)
     listed = (await sale.visit("add-ons")).json()["items"]
     assert [item.get("available") for item in listed] == [5, None]
@@ -99,12 +100,15 @@ async def test_add_ons_are_not_people_and_earn_no_discount_or_commission(backend
 
     order, _ = await bar.buy(2, 1, code="HALF", ref="owl", expectedTotal=33)
 
-    assert [(tax["rate"], tax["vat"]["amount"]) for tax in order["taxes"]] == [(10, 1.36), (22, 3.25)]
+    assert [(tax["rate"], tax["vat"]["amount"]) for tax in order["taxes"]] == [
+        (10, 1.36),
+        (22, 3.25),
+    ]
     assert await bar.figures() == (2, 3, 0, 18)
     (row,) = (await sale.call("GET", "sales"))["types"]
     assert (row["sold"], len((await sale.call("GET", "attendees"))["items"])) == (2, 2)
     (promoter,) = (await sale.call("GET", "promoters"))["items"]
-    assert promoter["earned"]["amount"] == 1.5
+    assert promoter["totals"][0]["earned"]["amount"] == 1.5
 
 
 async def test_guest_buyer_adds_add_ons_to_a_cart_at_the_checkout(backend: Backend) -> None:

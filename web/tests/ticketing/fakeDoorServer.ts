@@ -48,6 +48,8 @@ export class FakeDoorServer {
   /** Failures by route. The key `*` applies to all routes. */
   failures: Record<string, Failure> = {};
   invalidSequences: number[] = [];
+  redemption: { verdict: string; ticket?: Ticket } = { verdict: "accepted" };
+  redemptions: ScanInput[] = [];
   onlineScans: ScanInput[] = [];
   uploads: (ScanInput & { token: string })[] = [];
 
@@ -65,6 +67,12 @@ export class FakeDoorServer {
     if (failure) return fail(failure, request);
     if (route === "pairing") return Response.json({ token: this.token, config: this.config });
     if (route === "scans") return Response.json(this.verdict);
+    if (route === "redemptions") return Response.json(this.redemption);
+    if (route === "redemption-batches") {
+      const redemptions: ScanInput[] = body.redemptions;
+      this.redemptions.push(...redemptions);
+      return Response.json({ results: redemptions.map(({ id }) => ({ id, status: "stored" })) });
+    }
     if (route === "sync") return this.sync(request);
     const token = request.headers.get("Authorization")?.replace("Bearer ", "") ?? "";
     const scans: ScanInput[] = body.scans;

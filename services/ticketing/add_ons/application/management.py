@@ -77,9 +77,7 @@ class AddOnUseCases:
         async def work() -> AddOn:
             event = await lock_own_event(self.events, event_id, caller.user_id)
             if event.is_over:
-                raise ConflictError(
-                    "eventId: the event is over", field="eventId"
-                )
+                raise ConflictError("eventId: the event is over", field="eventId")
             setup = await self._validated(event_id, terms)
             others = await self.add_ons.list_by_event(event_id)
             setup.check_unique(others)

@@ -15,7 +15,9 @@ const emit = defineEmits<{ select: [tickets: Ticket[]] }>();
 const validTickets = computed(() => tickets.filter(({ revoked }) => !revoked));
 const arrivals = computed(() => validTickets.value.filter(({ presence }) => presence).length);
 const remaining = computed(() =>
-  validTickets.value.filter(({ presence, addOns }) => action === "redeem" ? addOns : (presence === "inside") === (action === "out")),
+  validTickets.value.filter(({ presence, addOns }) =>
+    action === "redeem" ? addOns : (presence === "inside") === (action === "out"),
+  ),
 );
 
 function describe(ticket: Ticket): string {
