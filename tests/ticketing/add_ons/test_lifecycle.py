@@ -1,6 +1,5 @@
 """What happens to add-ons when their event, ticket or buyer changes."""
 
-
 from in_process.backend import Backend
 from ticketing.add_ons.bar import DRINK, Bar, upload
 from ticketing.live_sale import OTHER_VENUE, wait_for
