@@ -406,7 +406,9 @@ class Rules:
             if now < listing.moved_at + period:
                 return 100
         has_redeemed = any("redemptions" in item for item in holding.ticket.get("addOns", ()))
-        if not is_upcoming or has_redeemed or "table" in holding.order:  # A table is returned only as a whole.
+        if (
+            not is_upcoming or has_redeemed or "table" in holding.order
+        ):  # A table is returned only as a whole.
             return None
         hours_left = (max(listing.start, sale.agreed_start) - now) / timedelta(hours=1)
         tiers = [tier for tier in sale.shown.refund_policy if hours_left > tier.hours_before]

@@ -292,7 +292,12 @@ async function pay(): Promise<void> {
         />
       </TicketOffer>
     </ul>
-    <AddOnFields v-if="addOns" v-model="items" :add-ons="addOns" :held="heldItems(eventId)" />
+    <AddOnFields
+      v-if="addOns && !party"
+      v-model="items"
+      :add-ons="addOns"
+      :held="heldItems(eventId)"
+    />
     <AttendeeNames v-if="items.length" v-model="items" :types="types" />
     <CheckoutQuestions
       ref="questions"
