@@ -25,7 +25,21 @@ function photoOf(text: string, angle = 0): Blob {
   return new Blob([pixels], { type: "image/x-rgba" });
 }
 
-/** Replaces the browser's image decoder and canvas, which Node.js lacks. The QR decoder is real. */
+/** The widths of the bars and spaces of "TK-48211907" in Code 128, from an independent encoder. */
+const BARS = "2112142133111123311221321131413131212132122211321223121131412331112";
+
+/** Returns a photo of that barcode, whose bars are vertical, or horizontal if it is turned. */
+function barcodePhoto(isTurned: boolean): Blob {
+  const modules = [...BARS].flatMap((width, index) => Array(Number(width)).fill(index % 2 === 0));
+  const pixels = new Uint8ClampedArray(WIDTH * HEIGHT * 4).fill(255);
+  for (let index = 0; index < WIDTH * HEIGHT; index++) {
+    const position = isTurned ? HEIGHT - Math.floor(index / WIDTH) : index % WIDTH;
+    pixels.fill(modules[Math.floor((position - 60) / 3)] ? 50 : 200, index * 4, index * 4 + 3);
+  }
+  return new Blob([pixels], { type: "image/x-rgba" });
+}
+
+/** Replaces the browser's image decoder and canvas, which Node.js lacks. The decoders are real. */
 beforeEach(() => {
   let drawn = new Uint8ClampedArray();
   const context = {
@@ -65,4 +79,20 @@ it.each([
   }
   vi.stubGlobal("window", { BarcodeDetector });
   expect(await readImage(photoOf(LINK))).toBe(expected);
+});
+
+it.each([false, true])(
+  "reads Code 128 without a native detector (turned: %s)",
+  async (isTurned) => {
+    expect(await readImage(barcodePhoto(isTurned))).toBe("TK-48211907");
+  },
+);
+
+it("reads Code 128 if the native detector knows only QR codes", async () => {
+  class BarcodeDetector {
+    static getSupportedFormats = async () => ["qr_code"];
+    detect = async () => [];
+  }
+  vi.stubGlobal("window", { BarcodeDetector });
+  expect(await readImage(barcodePhoto(false))).toBe("TK-48211907");
 });

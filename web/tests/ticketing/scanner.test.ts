@@ -96,6 +96,43 @@ describe("short codes", () => {
   });
 });
 
+describe("outside codes", () => {
+  // tests/ticketing/outside_tickets/test_api.py has the same values.
+  const ticket = { id: "ticket_0f8fad5b-d9cb-469f-a165-70867728950e", typeId: "A" };
+
+  beforeEach(async () => {
+    server.sealedTickets = [
+      {
+        id: "outside_f801db8c927e67dde05ae7040bae79c5",
+        typeId: "A",
+        shortCodeHash: "e0cfbd3367347e84",
+        sealedId: "fb07a6c5bf5d5bc2a91cdea57c74c704",
+      },
+    ];
+    await reconnect();
+  });
+
+  it("admits an imported ticket once offline, and stores no other text", async () => {
+    goOffline();
+    const outcome = await scanner.scanTicket({ action: "in", text: "tk-1001\n" });
+    expect(outcome).toMatchObject({ verdict: "accepted", ticket });
+    expect([await scan("TK-1001"), await scan("TK-1002")]).toEqual(["used", "unreadable"]);
+    await reconnect();
+    expect(server.uploads.map(({ code }) => code)).toEqual(["TK-1001", "TK-1001", undefined]);
+  });
+
+  it("rejects a ticket that a later import has cancelled", async () => {
+    await reconnect({ ...ticket, revoked: "cancelled" });
+    goOffline();
+    expect(await scan("TK-1001")).toBe("cancelled");
+  });
+
+  it("keeps its own verdict if the server cannot read the code", async () => {
+    server.verdict = { verdict: "unreadable" };
+    expect(await scan("TK-1001")).toBe("accepted");
+  });
+});
+
 describe("signatures", () => {
   const vectors = JSON.parse(
     readFileSync(new URL("../../../tests/ticketing/tickets/codes.json", import.meta.url), "utf8"),

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Shows the camera image and emits scanned QR codes. The camera pauses while the tab is hidden. */
+/** Shows the camera image and emits scanned codes. The camera pauses while the tab is hidden. */
 import { onMounted, onScopeDispose, ref, useTemplateRef, watch } from "vue";
 import { t } from "@/kit/language";
 import { createDetector } from "@/ticketing/check-in/camera";
@@ -8,7 +8,7 @@ const { isTorchOn = false } = defineProps<{ isTorchOn?: boolean }>();
 const emit = defineEmits<{ read: [text: string]; started: [hasTorch: boolean] }>();
 
 const SCAN_INTERVAL_MS = 200;
-/** How long a QR code must be out of view before it is reported again. */
+/** How long a code must be out of view before it is reported again. */
 const RESCAN_AFTER_MS = 2_000;
 const picture = useTemplateRef("picture");
 const isCameraUnavailable = ref(false);

@@ -104,7 +104,10 @@ onMounted(() => code.value && enqueueCheckIn(code.value));
         {{ t("ticketing.switchEvent", { title: data?.event.title ?? "" }) }}
       </button>
     </p>
-    <CodeScanner @read="enqueueCheckIn(parseEntry($event))" />
+    <CodeScanner
+      :has-event="Boolean(eventId)"
+      @read="enqueueCheckIn(parseEntry($event, Boolean(eventId)))"
+    />
     <p v-if="data?.admitted && can('manage-door')">
       <button type="button" class="button" @click="undo(data.ticketId)">
         {{ t("ticketing.undoCheckIn") }}

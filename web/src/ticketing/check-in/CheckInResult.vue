@@ -25,7 +25,7 @@ const VIBRATIONS: Record<string, number[]> = {
 /** Why the code identifies no ticket of this organizer's events. */
 const rejection = computed(() => {
   if (!(error instanceof ApiError)) return undefined;
-  if (error.code === "unknown-short-code") return error.code;
+  if (error.code === "unknown-short-code" || error.code === "unreadable-code") return error.code;
   if (error.field === "eventId") return "no-event";
   if (error.status !== 403) return undefined;
   return error.code === "forged" ? "forged" : "foreign";

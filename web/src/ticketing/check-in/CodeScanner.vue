@@ -7,6 +7,7 @@ import CameraScanner from "@/ticketing/check-in/CameraScanner.vue";
 import { useKeyboardWedge } from "@/ticketing/check-in/keyboardWedge";
 import { parseEntry } from "@/ticketing/check-in/ticketCode";
 
+const { hasEvent } = defineProps<{ hasEvent: boolean }>();
 const emit = defineEmits<{ read: [text: string] }>();
 
 const field = useTemplateRef("field");
@@ -17,7 +18,7 @@ const text = ref("");
 const error = ref("");
 
 function submit(): void {
-  error.value = parseEntry(text.value) ? "" : t("ticketing.invalidCode");
+  error.value = parseEntry(text.value, hasEvent) ? "" : t("ticketing.invalidCode");
   // Emit invalid codes too, so that the previous attendee's result is cleared.
   emit("read", text.value);
   if (!error.value) text.value = "";

@@ -2,9 +2,9 @@
 
 /** A ticket that is presented for check-in. */
 export interface Code {
-  /** For a short code, which only the server can resolve, this is the code itself. */
+  /** For a code that only the server can resolve, this is the code itself. */
   ticketId: string;
-  /** The signed code or the short code, if one was presented. */
+  /** The signed, short or outside code, if one was presented. */
   text?: string;
   /** Absent for a bare ticket ID, which the server rejects once the code has been reissued. */
   generation?: number;
@@ -15,6 +15,7 @@ const ALPHABET = "0123456789ABCDEFGHIJKLNOPRSTUVWX";
 // The last symbol ends with a padding bit, which must be zero.
 const CODE = new RegExp(`^2[${ALPHABET}]{${CODE_LENGTH - 2}}[02468ACEGIKNPSUW]$`);
 const SHORT_CODE = /^[2-9ACDEFGHJKMNPQRTVWXY]{12}$/;
+const OUTSIDE_CODE = /^[ -~]{4,500}$/;
 /** What the digits 0 to 9 become if the layouts of a hand scanner and its host differ. */
 const DIGIT_ROWS = [
   "0123456789",
@@ -36,10 +37,21 @@ export function parseTicketCode(scanned: string): Code | null {
   return ticketId ? { ticketId } : null;
 }
 
-/** Returns a scanned or typed code for a check-in by an account, or `null`. */
-export function parseEntry(text: string): Code | null {
-  const shortCode = parseShortCode(text);
-  return shortCode ? { ticketId: shortCode, text: shortCode } : parseTicketCode(text);
+/**
+ * Returns a scanned or typed code for a check-in by an account, or `null`.
+ *
+ * Any other text can be the code of an outside ticket, but only at a known event.
+ */
+export function parseEntry(text: string, hasEvent: boolean): Code | null {
+  const code = parseTicketCode(text);
+  const other = (hasEvent ? parseOutsideCode(text) : undefined) ?? parseShortCode(text);
+  return code ?? (other ? { ticketId: other, text: other } : null);
+}
+
+/** Returns the form in which the codes of other platforms are compared, if the text can be one. */
+export function parseOutsideCode(scanned: string): string | undefined {
+  const code = scanned.trim();
+  return OUTSIDE_CODE.test(code) ? code.toUpperCase() : undefined;
 }
 
 /** Returns the printed form of a typed short code. Case, spaces and hyphens are ignored. */

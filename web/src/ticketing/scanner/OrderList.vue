@@ -2,6 +2,7 @@
 /** The tickets of an order or a guest-list entry, which can be checked in singly or together. */
 import { computed } from "vue";
 import { t } from "@/kit/language";
+import GuestRemarks from "@/ticketing/scanner/GuestRemarks.vue";
 import type { Config, Direction, Ticket } from "@/ticketing/scanner/protocol";
 import { formatMoment, ticketTypeName } from "@/ticketing/scanner/results";
 
@@ -39,6 +40,7 @@ function describe(ticket: Ticket): string {
     <p v-if="tickets.length > 1" class="strong">
       {{ t("scanner.arrived", { count: arrivals, total: validTickets.length }) }}
     </p>
+    <GuestRemarks :ticket="tickets[0]" />
     <ul class="stack small">
       <li v-for="ticket in tickets" :key="ticket.id" class="row apart">
         <div>

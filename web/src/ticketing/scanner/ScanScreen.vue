@@ -8,6 +8,7 @@ import CameraScanner from "@/ticketing/check-in/CameraScanner.vue";
 import { useKeyboardWedge } from "@/ticketing/check-in/keyboardWedge";
 import { parseShortCode, parseTicketCode } from "@/ticketing/check-in/ticketCode";
 import BarredNotice from "@/ticketing/scanner/BarredNotice.vue";
+import GuestRemarks from "@/ticketing/scanner/GuestRemarks.vue";
 import NameSearch from "@/ticketing/scanner/NameSearch.vue";
 import OrderList from "@/ticketing/scanner/OrderList.vue";
 import OverrideForm from "@/ticketing/scanner/OverrideForm.vue";
@@ -186,6 +187,7 @@ useKeyboardWedge(useTemplateRef("field"));
     </div>
 
     <VerdictScreen v-if="current" :result="current.result" @close="close">
+      <GuestRemarks :ticket="outcome?.ticket" class="remarks" />
       <RedeemButtons
         v-if="outcome"
         :config="device.config"
@@ -286,6 +288,10 @@ li.bad {
 
 .controls .main[aria-pressed="true"] {
   color: var(--on-lamp);
+}
+
+.remarks {
+  text-align: center;
 }
 
 .walk-ins {

@@ -62,6 +62,9 @@ export interface Ticket extends Whereabouts {
   /** Equal for the tickets of an order that has several. */
   group?: string;
   isGuest?: boolean;
+  /** For a lead, the host and the note of a guest list entry. */
+  host?: string;
+  note?: string;
 }
 
 export type Verdict =

@@ -9,6 +9,7 @@ import { parseShortCode, parseTicketCode } from "@/ticketing/check-in/ticketCode
 import { requestVerdict } from "@/ticketing/scanner/api";
 import { readClock } from "@/ticketing/scanner/clock";
 import { statusOf, stopIfRejected } from "@/ticketing/scanner/device";
+import { findByOutsideCode, sendableOutsideCode } from "@/ticketing/scanner/outsideCode";
 import type {
   Config,
   Direction,
@@ -61,6 +62,7 @@ export function scanTicket(request: ScanRequest): Promise<Outcome> {
   return withReadyDevice(async (device) => {
     const code = parseTicketCode(request.text ?? "");
     const shortCode = parseShortCode(request.text ?? "");
+    const outsideCode = await sendableOutsideCode(device.config, request.text ?? "");
     const { verdict, ticket } = await judgeLocally(device, request);
     const ticketId = ticket?.id ?? code?.ticketId;
     // The server also knows the short codes of tickets that were bought after the last sync.
@@ -68,7 +70,7 @@ export function scanTicket(request: ScanRequest): Promise<Outcome> {
     const input = {
       action: request.action,
       // An unreadable text is not stored, because any QR code can pass the camera.
-      code: shortCode ?? code?.text ?? code?.ticketId.slice(0, 100),
+      code: outsideCode ?? shortCode ?? code?.text ?? code?.ticketId.slice(0, 100),
       ticketId: request.ticket?.id,
       // The server rejects a whole batch that contains half of a surrogate pair.
       overrideReason: request.overrideReason?.replace(/\p{Surrogate}/gu, "\uFFFD"),
@@ -137,6 +139,8 @@ export async function judgeLocally(
 
 /** Returns the ticket and the generation that a text proves, or `undefined` if it proves none. */
 async function identify(config: Config, text: string): Promise<Ticket | "unreadable" | undefined> {
+  const outside = await findByOutsideCode(config, text);
+  if (outside) return outside;
   const shortCode = parseShortCode(text);
   if (shortCode) return findByShortCode(shortCode);
   const code = parseTicketCode(text);
@@ -151,6 +155,8 @@ async function askServer(device: Device, local: Outcome): Promise<Outcome> {
   try {
     const response = await requestVerdict(tokenOf(device), queued.input);
     const { verdict, ticket } = response;
+    // Release 0.2.0 cannot read outside codes, and a restored server can have lost an import.
+    if (verdict === "unreadable" && local.ticket) return local;
     const at = ticket?.scannedAt ?? readClock(device.clock).time;
     const change = { at, before: whereabouts(local.ticket), after: whereabouts(ticket) };
     const scan: StoredScan = {

@@ -13,8 +13,13 @@ export async function findByShortCode(shortCode: string): Promise<Ticket | undef
     ({ shortCodeHash }, row) => shortCodeHash === digests[row]?.slice(0, HASH_LENGTH),
   );
   const row = rows[index];
-  if (!row?.sealedId) return row;
-  const pad = digests[index]?.slice(HASH_LENGTH, HASH_LENGTH + UUID_LENGTH);
+  return row && unsealed(row, digests[index] ?? "");
+}
+
+/** Returns the ticket of a row, given the digest of the row's ID and its code. */
+export function unsealed(row: Ticket, digest: string): Ticket {
+  if (!row.sealedId) return row;
+  const pad = digest.slice(HASH_LENGTH, HASH_LENGTH + UUID_LENGTH);
   const uuid = (BigInt(`0x${row.sealedId}`) ^ BigInt(`0x${pad}`))
     .toString(16)
     .padStart(UUID_LENGTH, "0")
@@ -28,7 +33,7 @@ export async function sealedAddOns(ticketId: string): Promise<Ticket["addOns"]> 
   return (await (await database()).get("tickets", rowId))?.addOns;
 }
 
-async function sha256(text: string): Promise<string> {
+export async function sha256(text: string): Promise<string> {
   const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(text));
   return Array.from(new Uint8Array(digest), (byte) => byte.toString(16).padStart(2, "0")).join("");
 }

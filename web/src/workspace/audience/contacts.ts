@@ -35,18 +35,13 @@ export function exportSubscribers(segment: Segment): Promise<boolean> {
   return openLink(ticketing.GET(`${PATH}/csv`, { params, headers: PREFER_LINK }));
 }
 
-function useRefresh() {
+export function useRefresh() {
   const cache = useQueryCache();
   return () => cache.invalidateQueries({ key: ["audience"] }).catch(() => undefined);
 }
 
-export function useImport() {
-  const refresh = useRefresh();
-  return useMutation({
-    mutation: (input: components["schemas"]["ContactImportInput"]) =>
-      body(ticketing.POST(`${PATH}/imports`, { params: { path: audiencePath() }, body: input })),
-    onSettled: () => void refresh(),
-  });
+export function importContacts(input: components["schemas"]["ContactImportInput"]) {
+  return body(ticketing.POST(`${PATH}/imports`, { params: { path: audiencePath() }, body: input }));
 }
 
 export function useRemoveContact(contactId: () => string) {

@@ -6,9 +6,11 @@ import { t } from "@/kit/language";
 import { can } from "@/teams/acting";
 import BarredPeople from "@/workspace/barred/BarredPeople.vue";
 import DeviceList from "@/workspace/door/DeviceList.vue";
+import GuestHosts from "@/workspace/door/GuestHosts.vue";
 import GuestList from "@/workspace/door/GuestList.vue";
 import GuestReservations from "@/workspace/door/GuestReservations.vue";
 import LiveView from "@/workspace/door/LiveView.vue";
+import OutsideTickets from "@/workspace/door/OutsideTickets.vue";
 import OverrideList from "@/workspace/door/OverrideList.vue";
 import { useDoorRules } from "@/workspace/door/queries";
 import RulesForm from "@/workspace/door/RulesForm.vue";
@@ -22,6 +24,7 @@ const TABS = [
   "guests",
   "complimentary-tickets",
   "tables",
+  "outside-tickets",
   "devices",
   "overrides",
   "barred",
@@ -34,7 +37,8 @@ const scope = computed(() => ({ eventId: event.eventId, timeZone: event.timeZone
 // Guests use the ticket stock and the rules can end the sale, so both belong to the creator.
 function isAllowed(name: (typeof TABS)[number]): boolean {
   if (name === "tables") return event.isCreator;
-  if (name === "complimentary-tickets") return event.isCreator && can("edit-events");
+  if (name === "complimentary-tickets" || name === "outside-tickets")
+    return event.isCreator && can("edit-events");
   return (name !== "guests" && name !== "rules") || event.isCreator;
 }
 const tabs = computed(() => TABS.filter(isAllowed));
@@ -56,6 +60,7 @@ const tab = computed(() => tabs.value.find((name) => name === requestedTab.value
   </div>
   <template v-if="tab === 'guests' || tab === 'complimentary-tickets'">
     <GuestReservations :event-id="event.eventId" />
+    <GuestHosts v-if="tab === 'guests'" :event-id="event.eventId" />
     <GuestList :key="tab" v-bind="scope" :kind="tab" />
   </template>
   <BookingList v-else-if="tab === 'tables'" :event="event" />
@@ -64,6 +69,7 @@ const tab = computed(() => tabs.value.find((name) => name === requestedTab.value
     :event-id="event.eventId"
     :is-creator="event.isCreator"
   />
+  <OutsideTickets v-else-if="tab === 'outside-tickets'" v-bind="scope" />
   <OverrideList v-else-if="tab === 'overrides'" v-bind="scope" />
   <QueryResult v-else v-slot="{ data }" :query="rules">
     <LiveView v-if="tab === 'live'" v-bind="scope" :rules="data" />

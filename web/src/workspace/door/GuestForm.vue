@@ -10,6 +10,7 @@ import { typeName } from "@/ticketing/offers";
 import { useTicketTypes } from "@/ticketing/queries";
 import { errorText } from "@/workspace/door/errors";
 import { guestSaver, toDraft } from "@/workspace/door/guests";
+import HostSelect from "@/workspace/door/HostSelect.vue";
 import { useRefresh, type Guest, type GuestKind } from "@/workspace/door/queries";
 
 const { eventId, timeZone, kind, guest } = defineProps<{
@@ -64,6 +65,10 @@ const { mutate, error, isLoading } = useMutation({
         </FormField>
         <FormField v-slot="{ bind }" :label="t('guests.cutOff')" :hint="t('guests.cutOffHint')">
           <input v-model="draft.validUntil" v-bind="bind" type="datetime-local" />
+        </FormField>
+        <HostSelect v-model="draft.host" :event-id />
+        <FormField v-slot="{ bind }" :label="t('import.field.note')" :hint="t('guests.noteHint')">
+          <input v-model.trim="draft.note" v-bind="bind" maxlength="200" autocomplete="off" />
         </FormField>
       </template>
       <template v-else>

@@ -13,6 +13,7 @@ import { showToast } from "@/kit/toasts";
 import { useIsOrganizerSuspended } from "@/moderation/status";
 import { typeName } from "@/ticketing/offers";
 import { errorText } from "@/workspace/door/errors";
+import EventImport from "@/workspace/door/EventImport.vue";
 import GuestForm from "@/workspace/door/GuestForm.vue";
 import { useGuests, useRefresh, type Guest, type GuestKind } from "@/workspace/door/queries";
 import { formatVenueTime } from "@/workspace/door/times";
@@ -28,6 +29,7 @@ const list = useGuests(eventId, kind);
 const guests = computed(() => uniqueItems(list.data.value, ({ id }) => id));
 const totals = computed(() => list.data.value?.pages[0]);
 const isFormOpen = ref(false);
+const isImporting = ref(false);
 const guestToEdit = ref<Guest>();
 const guestToRemove = ref<Guest>();
 const removeLabel = computed(() => t(kind === "guests" ? "door.remove" : "door.revoke"));
@@ -48,9 +50,11 @@ function openForm(guest?: Guest): void {
   isFormOpen.value = true;
 }
 
-function describe({ type, email, validUntil }: Guest): string {
+function describe({ type, email, validUntil, host, note }: Guest): string {
   const cutOff = validUntil && t("guests.until", { time: formatVenueTime(validUntil, timeZone) });
-  return [typeName(type), email, cutOff].filter(Boolean).join(" · ");
+  return [typeName(type), email, cutOff, host && t("hosts.invitedBy", { name: host }), note]
+    .filter(Boolean)
+    .join(" · ");
 }
 </script>
 
@@ -62,9 +66,20 @@ function describe({ type, email, validUntil }: Guest): string {
           {{ t("guests.arrived", { arrived: totals.totalArrived, total: totals.totalQuantity }) }}
         </p>
         <p v-else class="quiet">{{ t(`guests.empty.${kind}`) }}</p>
-        <button type="button" class="button main" :disabled="isSuspended" @click="openForm()">
-          {{ t(`guests.add.${kind}`) }}
-        </button>
+        <div class="row small">
+          <button
+            v-if="kind === 'guests'"
+            type="button"
+            class="button"
+            :disabled="isSuspended"
+            @click="isImporting = true"
+          >
+            {{ t("guests.import") }}
+          </button>
+          <button type="button" class="button main" :disabled="isSuspended" @click="openForm()">
+            {{ t(`guests.add.${kind}`) }}
+          </button>
+        </div>
       </div>
       <ul>
         <li v-for="guest in guests" :key="guest.id" class="row apart">
@@ -110,6 +125,9 @@ function describe({ type, email, validUntil }: Guest): string {
         :guest="guestToEdit"
         @saved="isFormOpen = false"
       />
+    </ModalDialog>
+    <ModalDialog v-model="isImporting" :title="t('guests.import')">
+      <EventImport kind="guests" :event-id :time-zone />
     </ModalDialog>
     <ModalDialog
       :model-value="Boolean(guestToRemove)"

@@ -12,6 +12,8 @@ export function toDraft(guest: Guest | undefined, timeZone: string) {
     name: guest?.name ?? "",
     plusOnes: (guest?.quantity ?? 1) - 1,
     validUntil: toInput(guest?.validUntil, timeZone),
+    note: guest?.note ?? "",
+    host: guest?.host ?? "",
     email: "",
     quantity: 1,
     language: language.value,
@@ -30,7 +32,9 @@ export function guestSaver(eventId: string, kind: GuestKind, timeZone: string, g
       return body(ticketing.POST(path, { params, body: tickets }));
     }
     const validUntil = fromInput(draft.validUntil, timeZone, guest?.validUntil);
-    const entry = { name, plusOnes, validUntil };
+    // Release 0.2.0 rejects these fields, so they are sent only if they are used.
+    const remarks = { note: draft.note || undefined, host: draft.host || undefined };
+    const entry = { name, plusOnes, validUntil, ...remarks };
     if (!guest) {
       const path = "/events/{event_id}/guests";
       return body(ticketing.POST(path, { params, body: { ...entry, ticketTypeId } }));
