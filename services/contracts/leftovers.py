@@ -14,6 +14,7 @@ LeftoverKind = Literal[
     "promo-code",
     "guest-list",
     "complimentary",
+    "outside-tickets",
 ]
 LeftoverAction = Literal["revoke", "keep"]
 
@@ -29,7 +30,7 @@ class LeftoverKey(msgspec.Struct, frozen=True, kw_only=True):
     """Identifies the records that are kept or revoked together.
 
     Args:
-        id: The ID of a co-host, device, promoter, promo code or batch. For guests, of the event.
+        id: The ID of a co-host, device, promoter, promo code or batch. For tickets, of the event.
         added_by: The user responsible for the records, or None if they predate that field.
     """
 

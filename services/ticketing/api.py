@@ -16,9 +16,12 @@ from services.ticketing.disputes import http as disputes
 from services.ticketing.door import http as door
 from services.ticketing.google_wallet import http as google_wallet
 from services.ticketing.guest_checkout import http as guest_checkout
+from services.ticketing.guest_hosts import http as guest_hosts
 from services.ticketing.guest_list import http as guest_list
+from services.ticketing.imports import http as imports
 from services.ticketing.leftovers import http as leftovers
 from services.ticketing.order_management import http as order_management
+from services.ticketing.outside_tickets import http as outside_tickets
 from services.ticketing.payments import http as payments
 from services.ticketing.promo_codes import http as promo_codes
 from services.ticketing.promoters import http as promoters
@@ -47,6 +50,9 @@ HTTP_LAYERS = (
     guest_checkout,
     guest_list,
     add_ons,
+    guest_hosts,
+    outside_tickets,
+    imports,
     promoters,
     google_wallet,
     transfers,

@@ -25,10 +25,13 @@ from services.ticketing.disputes import wiring as disputes_wiring
 from services.ticketing.door import wiring as door_wiring
 from services.ticketing.google_wallet import wiring as google_wallet_wiring
 from services.ticketing.guest_checkout import wiring as guest_checkout_wiring
+from services.ticketing.guest_hosts import wiring as guest_hosts_wiring
 from services.ticketing.guest_list import wiring as guest_list_wiring
 from services.ticketing.guest_list.gateways import HttpSenders
+from services.ticketing.imports import wiring as imports_wiring
 from services.ticketing.leftovers import wiring as leftovers_wiring
 from services.ticketing.order_management import wiring as order_management_wiring
+from services.ticketing.outside_tickets import wiring as outside_tickets_wiring
 from services.ticketing.payments import wiring as payments_wiring
 from services.ticketing.personal_data import UserData
 from services.ticketing.promo_codes import wiring as promo_codes_wiring
@@ -202,6 +205,13 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
             users_url=core.settings.users_url, tokens=context.tokens, client=context.client
         ),
     )
+    outside_tickets = outside_tickets_wiring.build(core, order_writer=order_writer)
+    imports = imports_wiring.build(
+        core,
+        outside_tickets=outside_tickets.use_cases,
+        guests=guest_list.use_cases,
+        audience=audience.management,
+    )
     transfers = transfers_wiring.build(
         core,
         bars=barred_list.checks,
@@ -259,6 +269,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         promoters=promoters.use_cases,
         promo_codes=promo_codes.management,
         guests=guest_list.use_cases,
+        outside_tickets=outside_tickets.use_cases,
     )
     sale_setups = sale_setups_wiring.build(
         core,
@@ -288,6 +299,9 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         door.feature,
         box_office.feature,
         guest_list.feature,
+        guest_hosts_wiring.build(core),
+        outside_tickets.feature,
+        imports,
         guest_checkout.feature,
         audience.feature,
         questions.feature,

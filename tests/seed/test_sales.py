@@ -223,11 +223,13 @@ async def test_door_seeded_again_creates_nothing_and_preserves_changes(
     path = f"ticketing/events/{event_id}"
 
     await door.set_up(api, demo_door, event_id, organizer)
-    removed, *others = (await api.get(f"{path}/guests", organizer))["items"]
+    *others, removed = (await api.get(f"{path}/guests", organizer))["items"]
     await api.call("DELETE", f"{path}/guests/{removed['id']}", headers=club.auth, expected={204})
     await door.set_up(api, demo_door, event_id, organizer)
 
-    assert len(others) == len(demo_door.guests) - 1
+    assert len(others) == len(demo_door.guests) + len(demo_door.pasted_guests) - 1
+    (source,) = (await api.get(f"{path}/outside-tickets/sources", organizer))["items"]
+    assert source["valid"] == len(demo_door.outside_tickets)
     assert (await api.get(f"{path}/guests", organizer))["items"] == others
     assert (await api.get(f"{path}/complimentary-tickets", organizer))["totalItems"] == 1
     assert len((await api.get(f"{path}/door/rules", organizer))["gates"]) == 2

@@ -178,6 +178,8 @@ async def test_owner_revokes_everything_that_a_member_leaves_behind(
     guest = {"name": "Ada", "ticketTypeId": team.door.sale.type_id}
     await team.add("guests", **guest)
     await team.add("complimentary-tickets", **guest, email="ada@example.com")
+    rows = {"text": "TK-1\nTK-2\nTK-3", "source": "Tickety", "ticketTypeId": guest["ticketTypeId"]}
+    await team.add("outside-tickets/imports", **rows)
 
     items = await team.leftovers(memberId=team.manager.id)
     assert {kind: (item["count"], item["givesAccess"]) for kind, item in items.items()} == {
@@ -188,6 +190,7 @@ async def test_owner_revokes_everything_that_a_member_leaves_behind(
         "promo-code": (3, False),
         "guest-list": (1, False),
         "complimentary": (1, False),
+        "outside-tickets": (3, False),
     }
     await team.end_membership()
     assert await team.leftovers() == items

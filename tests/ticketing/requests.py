@@ -522,6 +522,41 @@ async def _guest(scene: Scene, path: str, type_id: str) -> dict[str, Any]:
     return {"ticketTypeId": type_id, "name": "Ada", **email}
 
 
+@request("ticketing POST /events/{event_id}/guests/imports")
+@request("ticketing POST /events/{event_id}/outside-tickets/imports")
+async def _import_rows(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, type_id = await _type(scene, fresh=route_case.allowed)
+    source = {"source": "Tickety"} if "outside" in route_case.path else {}
+    body = {"text": "Ada Lovelace", "ticketTypeId": type_id, **source}
+    return Call(route_case.path.format(event_id=event_id), {"json": body})
+
+
+@request("ticketing POST /events/{event_id}/outside-tickets/cancellations")
+@request("ticketing POST /events/{event_id}/outside-tickets/source-cancellations")
+async def _cancel_outside_tickets(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, type_id = await _type(scene, fresh=route_case.allowed)
+    if route_case.allowed:
+        rows = {"text": "TK-1001", "ticketTypeId": type_id, "source": "Tickety"}
+        await _call_as_owner(scene, "POST", f"/events/{event_id}/outside-tickets/imports", rows)
+    body = {"source": "Tickety"} if "source" in route_case.path else {"code": "TK-1001"}
+    return Call(route_case.path.format(event_id=event_id), {"json": body})
+
+
+@request("ticketing POST /events/{event_id}/guest-hosts")
+async def _set_guest_host(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene)
+    return Call(route_case.path.format(event_id=event_id), {"json": {"name": "Mia"}})
+
+
+@request("ticketing DELETE /events/{event_id}/guest-hosts/{host_id}")
+async def _remove_guest_host(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene)
+    host = await _call_as_owner(scene, "POST", f"/events/{event_id}/guest-hosts", {"name": "Leo"})
+    return Call(route_case.path.format(event_id=event_id, host_id=host["id"]))
+
+
+@request("ticketing GET /events/{event_id}/guest-hosts")
+@request("ticketing GET /events/{event_id}/outside-tickets/sources")
 @request("ticketing GET /events/{event_id}/guests")
 @request("ticketing GET /events/{event_id}/complimentary-tickets")
 async def _list_guests(scene: Scene, route_case: RouteCase) -> Call:

@@ -19,11 +19,14 @@ LABELS = {
     "channel": "mail, push",
     "dependency": "dependency name: at most 6",
     "job_name": "background job or consumer: at most 50 per service",
-    "kind": "places, money, event, sale, guest-list, complimentary, profile, review, message",
+    "kind": (
+        "places, money, event, sale, guest-list, complimentary, profile, review, message, "
+        "tickets, guests, contacts"
+    ),
     "lane": "codes, tickets, bulk",
     "method": "GET, POST, PUT, DELETE, PATCH, HEAD, other",
     "mode": "online, offline",
-    "outcome": "listed in the metric's description: at most 5",
+    "outcome": "listed in the metric's description: at most 6",
     "python": "Python version: 1",
     "queue": "queue name: 1 to 4 per service, or one per partition",
     "reason": "listed in the metric's description: at most 5",

@@ -73,6 +73,9 @@ events:
     reentry: after-check-out
     guests: {Mirta Solavento: 2, Teo Lampara: 1, Viola Castellani: 0}
     complimentary: {Rocco Ferrante: rocco.ferrante@example.com}
+    hosts: {Odile Marovent: 6}
+    pasted_guests: [Noémie Valcourt +1;Odile Marovent;Backstage access, Ilario Benzoni;Odile Marovent;]
+    outside_tickets: {TK-48211907: Zoë Hartwig, TK-48211954: José Almeida, TK-48212036: Niccolò Serra}
   bars:
   - {name: Rocco Ferrante, email: rocco.ferrante@example.com, reason: Threw a glass on the terrace}
   - {name: Dario Valmonte, email: dario.valmonte@example.com, reason: Harassed other guests}

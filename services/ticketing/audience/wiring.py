@@ -26,6 +26,7 @@ class Audience:
     """The audience feature, and the objects that other features use."""
 
     feature: Feature
+    management: AudienceUseCases
     opt_ins: OptInUseCases
     subscriptions: SubscriptionUseCases
     guests: GuestSubscriptions
@@ -113,6 +114,7 @@ def build(core: Core, *, secrets: GuestSecrets, sellers: MongoSellers) -> Audien
             personal_data=[personal_data],
             reapply_revocations=[consents.reapply_revocations],
         ),
+        management=management,
         opt_ins=opt_ins,
         subscriptions=subscriptions,
         guests=GuestSubscriptions(

@@ -10,7 +10,13 @@ from functools import partial
 from msgspec.structs import replace
 
 from services.contracts import idempotency
-from services.contracts.errors import ConflictError, ForbiddenError, KeyReusedError, NotFoundError
+from services.contracts.errors import (
+    ConflictError,
+    ForbiddenError,
+    KeyReusedError,
+    NotFoundError,
+    RefusedError,
+)
 from services.contracts.messages import ComplimentaryOrderUpdated
 from services.contracts.orders import GuestRecipient
 from services.kit import audit
@@ -25,14 +31,21 @@ from services.ticketing.core.application import outgoing_messages
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.orders import ERASURE_INTERVAL_SECONDS
-from services.ticketing.core.application.ports import Events, Orders, TicketTypes
+from services.ticketing.core.application.ports import Allotments, Events, Orders, TicketTypes
 from services.ticketing.core.domain.emails import LIMIT_PERIOD
 from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.events import Event, User, check_sales_allowed
+from services.ticketing.core.domain.issuing import (
+    RETENTION,
+    RowResult,
+    StockForecast,
+    check_accepts_guests,
+)
 from services.ticketing.core.domain.orders import GuestKind, Order
-from services.ticketing.core.domain.stock import sold_out_error
+from services.ticketing.core.domain.stock import GUEST_LIST_OWNER, sold_out_error
+from services.ticketing.guest_hosts.storage import MongoHosts
 from services.ticketing.guest_list import domain
-from services.ticketing.guest_list.domain import GuestTotals, Invitation
+from services.ticketing.guest_list.domain import GuestRow, GuestTotals, ImportPlanner, Invitation
 from services.ticketing.guest_list.gateways import HttpSenders
 from services.ticketing.guest_list.storage import MongoGuestList
 
@@ -41,6 +54,8 @@ GUEST_ORDERS = Counter(
     "Guest list entries and complimentary orders that organizers created.",
     ["kind"],
 )
+# The event's checkouts are retried while a batch of an import commits.
+IMPORT_BATCH = 50
 _ORDER_ID_NAMESPACE = uuid.UUID("8b1d6c0e-51a4-5c57-9d0a-2f7e4b9c6a31")
 
 
@@ -56,7 +71,9 @@ class GuestListUseCases:
     users: Replica[User]
     ticket_types: TicketTypes
     orders: Orders
+    allotments: Allotments
     guest_list: MongoGuestList
+    hosts: MongoHosts
     revoked_tickets: Revocations
     order_writer: OrderWriter
     restrictions: Restrictions
@@ -84,7 +101,8 @@ class GuestListUseCases:
             ForbiddenError: the invitation has an email address, and the address of the
                 organization or of the acting member is not verified.
             KeyReusedError: the key was used for another request.
-            ConflictError: too few tickets are left, or the event accepts no guests.
+            InvalidError: the event has no such host.
+            ConflictError: the stock or the allowance is too small, or the event accepts no guests.
             TooManyRequestsError: the organization or the recipient has reached the daily limit.
         """
         await self._check_seller(caller, event_id)
@@ -118,7 +136,7 @@ class GuestListUseCases:
                 raise KeyReusedError("Idempotency-Key: was used for another guest")
             return existing, False
         now = self.clock()
-        domain.check_accepts_guests(event, now)
+        check_accepts_guests(event, now)
         check_sales_allowed(event_id, event, self.restrictions.active)
         ticket_type = await self.ticket_types.get(invitation.type_id)
         if ticket_type is None or ticket_type.event_id != event_id:
@@ -127,10 +145,16 @@ class GuestListUseCases:
             recent = await self.guest_list.lock_recent_emails(event.creator_id, now - LIMIT_PERIOD)
             domain.check_email_limits(recent, invitation.email, now)
         order = invitation.to_order(order_id, ticket_type, event, now)
+        host = await self._check_host(event_id, event, invitation.host, invitation.quantity)
+        order = domain.with_remarks(order, event, note=invitation.note, host=host)
         order = domain.attributed_to(order, caller.acting_user())
         await self._write(None, order)
         await audit.record_team_action(self.outbox, caller, "guest.add", order_id)
         return order, True
+
+    async def _check_host(self, event_id: str, event: Event, name: str, added: int) -> str:
+        """Apply `Allowances.check`. The caller has locked the event."""
+        return name and (await self.hosts.allowances(event_id, event)).check(name, added)
 
     async def edit(
         self,
@@ -141,12 +165,15 @@ class GuestListUseCases:
         name: str,
         quantity: int,
         valid_until: datetime | None,
+        note: str = "",
+        host: str = "",
     ) -> Order:
-        """Replace the name, party size and cut-off time of a guest list entry.
+        """Replace the name, party size, cut-off time, note and host of a guest list entry.
 
         Raises:
-            ConflictError: too few tickets are left, more guests than `quantity` have arrived, or
-                the event accepts no guests.
+            InvalidError: the event has no such host.
+            ConflictError: the stock or the allowance is too small, more guests than `quantity` have
+                arrived, or the event accepts no guests.
         """
         await self._check_seller(caller, event_id)
 
@@ -155,16 +182,93 @@ class GuestListUseCases:
             order = await self._get(event_id, order_id, "guest-list")
             if order.status == "CANCELLED":
                 raise NotFoundError("no such guest")
-            domain.check_accepts_guests(event, self.clock())
+            check_accepts_guests(event, self.clock())
             if quantity > len(domain.valid_tickets(order)):
                 check_sales_allowed(event_id, event, self.restrictions.active)
             await audit.record_team_action(self.outbox, caller, "guest.update", order_id)
             edited = domain.edited(order, name, quantity, valid_until)
+            edited = domain.with_remarks(edited, event, note=note, host=host)
+            added = domain.added_for_host(order, edited)
+            spelling = await self._check_host(event_id, event, host, added)
+            edited = domain.with_remarks(edited, event, note=note, host=spelling)
             if edited != order:
                 edited = domain.attributed_to(edited, caller.acting_user())
             return await self._update(order, edited)
 
         return await self.transaction(work)
+
+    async def import_rows(
+        self,
+        caller: Identity,
+        event_id: str,
+        rows: Sequence[GuestRow],
+        *,
+        valid_until: datetime | None,
+        is_dry_run: bool,
+    ) -> list[RowResult]:
+        """Add and update the entries of rows with distinct keys, and return each row's result.
+
+        Each batch has its own transaction. An interrupted import can be repeated.
+
+        Raises:
+            ConflictError: the event accepts no guests, or its sales are stopped.
+        """
+        await self._check_seller(caller, event_id)
+        work = partial(self._import, caller, event_id, valid_until, is_dry_run=is_dry_run)
+        if is_dry_run:
+            return await work(rows)
+        results: list[RowResult] = []
+        for start in range(0, len(rows), IMPORT_BATCH):
+            results += await self.transaction(partial(work, rows[start : start + IMPORT_BATCH]))
+        GUEST_ORDERS.labels("guest-list").inc(results.count("added"))
+        return results
+
+    async def _import(
+        self,
+        caller: Identity,
+        event_id: str,
+        valid_until: datetime | None,
+        rows: Sequence[GuestRow],
+        *,
+        is_dry_run: bool,
+    ) -> list[RowResult]:
+        event = await (self.events.get if is_dry_run else self.events.lock)(event_id) or Event()
+        planner = await self._planner(event_id, event, valid_until)
+        stored = await self.guest_list.find_entries(event_id, {row.key for row in rows})
+        results: list[RowResult] = []
+        for row in rows:
+            before = stored.get(row.key)
+            try:
+                after = planner.plan(row, before)
+            except RefusedError as error:
+                results.append(error)
+                continue
+            results.append("unchanged" if after == before else "updated" if before else "added")
+            if after != before and not is_dry_run:
+                after = domain.attributed_to(after, caller.acting_user())
+                await (self._update(before, after) if before else self._write(None, after))
+        if not is_dry_run and (count := results.count("added") + results.count("updated")):
+            action = "event.import-guests"
+            await audit.record_team_action(self.outbox, caller, action, event_id, str(count))
+        return results
+
+    async def _planner(
+        self, event_id: str, event: Event, valid_until: datetime | None
+    ) -> ImportPlanner:
+        now = self.clock()
+        check_accepts_guests(event, now)
+        check_sales_allowed(event_id, event, self.restrictions.active)
+        types = await self.ticket_types.list_by_event(event_id)
+        reserved = await self.allotments.list_by_owners(
+            [GUEST_LIST_OWNER], [item.id for item in types]
+        )
+        return ImportPlanner(
+            event=event,
+            valid_until=valid_until,
+            stock=StockForecast(types, reserved),
+            allowances=await self.hosts.allowances(event_id, event),
+            now=now,
+        )
 
     async def revoke(self, caller: Identity, event_id: str, order_id: str, kind: GuestKind) -> None:
         """Return the unused tickets of an order to the stock. This is idempotent."""
@@ -261,6 +365,7 @@ class GuestRetention:
 
     async def erase_expired(self) -> None:
         """Erase the guests of past events, deleted events and cancelled orders."""
+        await self.guest_list.erase_remaining_notes()
         event_ids = await self.guest_list.event_ids_with_personal_data()
         if not event_ids:
             return
@@ -269,7 +374,7 @@ class GuestRetention:
         expired_ids = [
             event_id
             for event_id in event_ids
-            if event_id not in events or events[event_id].has_ended(now - domain.RETENTION)
+            if event_id not in events or events[event_id].has_ended(now - RETENTION)
         ]
         await self.guest_list.schedule_erasure_of_cancelled(now + domain.CANCELLED_RETENTION)
         await self.guest_list.erase(expired_ids, now)

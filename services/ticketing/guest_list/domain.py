@@ -8,6 +8,7 @@ import hashlib
 import math
 import uuid
 from collections.abc import Sequence
+from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
 
@@ -22,6 +23,7 @@ from services.contracts.messages import DELETED_USER_ID
 from services.ticketing.core.domain import order_numbers
 from services.ticketing.core.domain.emails import LIMIT_PERIOD, check_daily_limit
 from services.ticketing.core.domain.events import Event
+from services.ticketing.core.domain.issuing import StockForecast
 from services.ticketing.core.domain.orders import (
     MAX_ATTENDEE_NAME,
     MAX_TICKETS,
@@ -34,14 +36,14 @@ from services.ticketing.core.domain.orders import (
     refunded,
 )
 from services.ticketing.core.domain.ticket_types import TicketType
+from services.ticketing.guest_hosts.domain import Allowances, name_key
 
 MAX_PLUS_ONES: Final = 20
+MAX_NOTE: Final = 200
 MAX_COMPLIMENTARY_TICKETS: Final = 10
 # How many complimentary orders an organization can send in 24 hours, across all its events.
 DAILY_EMAIL_LIMIT: Final = 100
-# How long after the end of the event the names and email addresses are erased.
-RETENTION = timedelta(days=30)
-# The same for a cancelled order. The email about the cancellation is retried for three days.
+# How long a cancelled order keeps its guest. Its email is retried for three days.
 CANCELLED_RETENTION = timedelta(days=7)
 
 
@@ -55,11 +57,18 @@ class Invitation(msgspec.Struct, frozen=True, kw_only=True):
     valid_until: datetime | None = None
     email: str = ""
     language: str = DEFAULT_LANGUAGE
+    note: str = ""
+    host: str = ""
 
     @property
     def digest(self) -> str:
         """A SHA-256 hash of the request, used to detect a reused idempotency key."""
-        return hashlib.sha256(msgspec.json.encode(self)).hexdigest()
+        fields = msgspec.structs.asdict(self)
+        # Release 0.2.0 must compute the same digest, and it has no note and no host.
+        known = {
+            name: value for name, value in fields.items() if value or name not in {"note", "host"}
+        }
+        return hashlib.sha256(msgspec.json.encode(known)).hexdigest()
 
     def to_order(
         self, order_id: str, ticket_type: TicketType, event: Event, now: datetime
@@ -91,6 +100,26 @@ class Invitation(msgspec.Struct, frozen=True, kw_only=True):
         )
 
 
+class GuestRow(NamedTuple):
+    """One guest of an import. An existing entry keeps the values that are None.
+
+    Args:
+        names_type: whether the row itself names the ticket type. Otherwise `type_id` is a default.
+    """
+
+    name: str
+    type_id: str
+    names_type: bool = False
+    host: str = ""
+    quantity: int | None = None
+    note: str | None = None
+
+    @property
+    def key(self) -> tuple[str, str]:
+        """What identifies the entry. Two hosts can each invite a person with the same name."""
+        return name_key(self.name), name_key(self.host)
+
+
 class SentEmail(msgspec.Struct, frozen=True):
     """The recipient and time of a complimentary order."""
 
@@ -103,15 +132,9 @@ def guest_name(value: str) -> str:
     return texts.line("name", value, MAX_ATTENDEE_NAME)
 
 
-def check_accepts_guests(event: Event, now: datetime) -> None:
-    """Check that an event is upcoming or running. Its ticket sale may have ended.
-
-    Raises:
-        ConflictError: the event is a draft, is cancelled, has ended, or was refunded.
-    """
-    if event.status in {"DRAFT", "CANCELLED"} or event.refunded_at or event.has_ended(now):
-        message = "eventId: expected a published event that has not ended"
-        raise ConflictError(message, code="guests-closed", field="eventId")
+def optional_line(field: str, value: str | None, max_length: int) -> str:
+    """Validate and return a text that may be empty, or raise `InvalidError`."""
+    return texts.line(field, value, max_length) if value else ""
 
 
 def check_email_limits(recent: Sequence[SentEmail], email: str, now: datetime) -> None:
@@ -164,6 +187,24 @@ def edited(order: Order, name: str, quantity: int, valid_until: datetime | None)
     return replace(_with_name(replace(order, tickets=tickets), name), valid_until=valid_until)
 
 
+def entry_of(order: Order) -> GuestListEntry:
+    """Return the guest list fields of an order that was given away."""
+    return order.guest or GuestListEntry(kind="guest-list")
+
+
+def with_remarks(order: Order, event: Event, *, note: str, host: str) -> Order:
+    """Return a copy of a guest list entry with another note and host."""
+    organization_id = event.creator_id if host else None
+    entry = replace(entry_of(order), note=note, host=host, organization_id=organization_id)
+    return replace(order, guest=entry)
+
+
+def added_for_host(before: Order, after: Order) -> int:
+    """Return how many more people of its host an entry has after a change."""
+    has_same_host = name_key(entry_of(before).host) == name_key(entry_of(after).host)
+    return len(valid_tickets(after)) - (len(valid_tickets(before)) if has_same_host else 0)
+
+
 def attributed_to(order: Order, user_id: str) -> Order:
     """Return a copy of an order with the user responsible for it."""
     return replace(order, guest=order.guest and replace(order.guest, added_by=user_id))
@@ -172,13 +213,15 @@ def attributed_to(order: Order, user_id: str) -> Order:
 def revoked(order: Order) -> Order:
     """Return a copy of an order without its unused tickets.
 
-    If none of the guests of a guest list entry has arrived, the name is erased too.
+    If none of the guests of a guest list entry has arrived, the name and the note are erased too.
     """
     if not order.has_tickets("ACTIVE"):
         return order
     order = refunded(order, None, "CANCELLED")
     if order.status == "CANCELLED" and order.guest and order.guest.kind == "guest-list":
-        return replace(_with_name(order, ""), purchase_digest="")
+        return replace(
+            _with_name(order, ""), purchase_digest="", guest=replace(order.guest, note="")
+        )
     return order
 
 
@@ -221,3 +264,46 @@ class GuestTotals(NamedTuple):
     orders: int = 0
     tickets: int = 0
     arrived: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class ImportPlanner:
+    """Decides what the rows of one import do. Each decision updates `stock` and `allowances`."""
+
+    event: Event
+    valid_until: datetime | None
+    stock: StockForecast
+    allowances: Allowances
+    now: datetime
+
+    def plan(self, row: GuestRow, stored: Order | None) -> Order:
+        """Return the entry for a row, given the entry that has the row's key.
+
+        Raises:
+            InvalidError: the host or the ticket type does not exist.
+            ConflictError: the allowance or the stock is too small, or the entry cannot change.
+        """
+        if stored and row.names_type and row.type_id != stored.tickets[0].type_id:
+            message = "ticketType: cannot change: remove the guest and add them again"
+            raise ConflictError(message, code="type-fixed", field="ticketType")
+        stored_quantity = len(valid_tickets(stored)) if stored else 0
+        quantity = row.quantity or stored_quantity or 1
+        added = quantity - stored_quantity
+        host = self.allowances.check(row.host, added)
+        if stored:
+            order = edited(stored, row.name, quantity, self.valid_until or stored.valid_until)
+            if added > 0:
+                self.stock.take(stored.tickets[0].type_id, added)
+        else:
+            invitation = Invitation(
+                kind="guest-list",
+                type_id=row.type_id,
+                name=row.name,
+                quantity=quantity,
+                valid_until=self.valid_until,
+            )
+            ticket_type = self.stock.take(row.type_id, quantity)
+            order = invitation.to_order(f"order_{uuid.uuid4()}", ticket_type, self.event, self.now)
+        self.allowances.count(host, added)
+        note = entry_of(order).note if row.note is None else row.note
+        return with_remarks(order, self.event, note=note, host=host)

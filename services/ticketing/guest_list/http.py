@@ -33,14 +33,17 @@ from services.ticketing.core.domain.orders import GuestKind, Order
 from services.ticketing.core.http.budgets import DOOR_READS
 from services.ticketing.core.http.parameters import Number
 from services.ticketing.core.http.schemas import EXAMPLE_TYPE
+from services.ticketing.guest_hosts.domain import MAX_NAME
 from services.ticketing.guest_list import domain
 from services.ticketing.guest_list.application import GuestListUseCases
 from services.ticketing.guest_list.domain import (
     MAX_COMPLIMENTARY_TICKETS,
+    MAX_NOTE,
     MAX_PLUS_ONES,
     Invitation,
 )
 
+CONFLICTS = ["sold-out", "allowance-used", "guests-closed", "sales-stopped"]
 Guests = NamedDependency[GuestListUseCases]
 TicketTypeId = Annotated[
     str, Meta(max_length=255), about("ID of the ticket type whose stock is used.", EXAMPLE_TYPE)
@@ -58,6 +61,14 @@ class GuestChange(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
     valid_until: Annotated[
         Annotated[datetime, DATE_TIME] | None,
         about("Cut-off time, after which the guests cannot enter.", "2031-06-01T23:00:00Z"),
+    ] = None
+    note: Annotated[
+        Annotated[str, Meta(max_length=MAX_NOTE)] | None,
+        about("Remark that lead devices show.", "Backstage access"),
+    ] = None
+    host: Annotated[
+        Annotated[str, Meta(max_length=MAX_NAME)] | None,
+        about("Name of the host whose allowance is used.", "DJ Mia"),
     ] = None
 
 
@@ -95,6 +106,8 @@ class GuestView(View, frozen=True, kw_only=True):
     created_at: Annotated[Timestamp, about("Time at which the guest was added.")]
     valid_until: Annotated[Timestamp | None, about("Cut-off time, if there is one.")] = None
     email: Annotated[str | None, about("Recipient of complimentary tickets.")] = None
+    note: Annotated[str | None, about("Remark that lead devices show.")] = None
+    host: Annotated[str | None, about("Name of the host who invited the guest.")] = None
 
 
 class GuestPage(CursorPage[GuestView], frozen=True, kw_only=True):
@@ -137,13 +150,12 @@ class GuestListController(Controller):
 
     @post(
         responses=documented(
-            400,
             401,
             403,
             404,
             422,
             503,
-            codes={409: ["sold-out", "guests-closed", "sales-stopped"]},
+            codes={400: ["unknown-host"], 409: CONFLICTS},
         ),
         summary="Add a guest",
         operation_id="addGuest",
@@ -167,19 +179,16 @@ class GuestListController(Controller):
             type_id=data.ticket_type_id,
             name=domain.guest_name(data.name),
             quantity=1 + data.plus_ones,
-            valid_until=_cut_off(data),
+            valid_until=cut_off(data.valid_until),
+            note=domain.optional_line("note", data.note, MAX_NOTE),
+            host=domain.optional_line("host", data.host, MAX_NAME),
         )
         return _view(await guests.invite(caller, event_id, invitation, key))
 
     @put(
         "/{order_id:str}",
         responses=documented(
-            400,
-            401,
-            403,
-            404,
-            503,
-            codes={409: ["sold-out", "guests-closed", "sales-stopped", "guests-arrived"]},
+            401, 403, 404, 503, codes={400: ["unknown-host"], 409: [*CONFLICTS, "guests-arrived"]}
         ),
         summary="Update a guest",
         operation_id="updateGuest",
@@ -193,14 +202,16 @@ class GuestListController(Controller):
         caller: Caller,
         guests: Guests,
     ) -> GuestView:
-        """Replace the name, the number of plus-ones and the cut-off time."""
+        """Replace the name, the number of plus-ones, the cut-off time, the note and the host."""
         order = await guests.edit(
             caller,
             event_id,
             order_id,
             name=domain.guest_name(data.name),
             quantity=1 + data.plus_ones,
-            valid_until=_cut_off(data),
+            valid_until=cut_off(data.valid_until),
+            note=domain.optional_line("note", data.note, MAX_NOTE),
+            host=domain.optional_line("host", data.host, MAX_NAME),
         )
         return _view(order)
 
@@ -323,9 +334,10 @@ async def _page(
     )
 
 
-def _cut_off(data: GuestChange) -> datetime | None:
+def cut_off(valid_until: datetime | None) -> datetime | None:
+    """Return a request's cut-off time in UTC, or raise `InvalidError`."""
     try:
-        return data.valid_until and utc(data.valid_until)
+        return valid_until and utc(valid_until)
     except ValueError as error:
         raise InvalidError(f"validUntil: {error}", field="validUntil") from error
 
@@ -345,6 +357,8 @@ def _view(order: Order) -> GuestView:
         created_at=instant_text(order.created_at),
         valid_until=instant_text(order.valid_until) if order.valid_until else None,
         email=(order.guest and order.guest.email) or None,
+        note=domain.entry_of(order).note or None,
+        host=domain.entry_of(order).host or None,
     )
 
 

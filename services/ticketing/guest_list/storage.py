@@ -4,10 +4,10 @@
 afterwards.
 """
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from datetime import datetime
 
-from pymongo import UpdateMany
+from pymongo import IndexModel, UpdateMany
 
 from services.kit.http.paging import Window
 from services.kit.storage import mongo
@@ -17,6 +17,7 @@ from services.ticketing.core.domain.emails import DAILY_LIMIT, LIMIT_PERIOD
 from services.ticketing.core.domain.orders import SOLD, GuestKind, Order
 from services.ticketing.core.storage import events, orders
 from services.ticketing.core.storage.order_changes import OUTDATED_FIELDS
+from services.ticketing.guest_hosts.domain import name_key
 from services.ticketing.guest_list.domain import DAILY_EMAIL_LIMIT, GuestTotals, SentEmail
 
 NOT_ERASED: Document = {**orders.GIVEN_AWAY, "guest.isErased": None}
@@ -24,6 +25,12 @@ NOT_ERASED: Document = {**orders.GIVEN_AWAY, "guest.isErased": None}
 ERASED_OR_NOT: Document = {"guest.isErased": {"$in": [None, True]}}
 # The first version is not stored, because it is the default.
 NEXT_VERSION: Document = {"$add": [{"$ifNull": ["$version", 1]}, 1]}
+_HAS_NOTE: Document = {"guest.note": {"$exists": True}}
+INDEXES: mongo.Indexes = {
+    orders.COLLECTION: [
+        IndexModel(["guest.isErased", "guest.kind"], partialFilterExpression=_HAS_NOTE)
+    ]
+}
 
 
 class MongoGuestList:
@@ -41,9 +48,31 @@ class MongoGuestList:
         page = rows.skip(window.offset).limit(window.limit)
         return [from_document(row, Order) async for row in page]
 
+    async def find_entries(
+        self, event_id: str, keys: Collection[tuple[str, str]]
+    ) -> Mapping[tuple[str, str], Order]:
+        """Return the oldest guest list entry for each `GuestRow.key` that has one."""
+        session = mongo.session()
+        fields = ["tickets.attendeeName", "guest.host"]
+        rows = self._rows.find(_valid(event_id, "guest-list"), fields, session=session)
+        keys_by_id = {}
+        async for row in rows.batch_size(orders.BATCH):
+            name = row["tickets"][0]["attendeeName"]
+            if (key := (name_key(name), name_key(row["guest"].get("host", "")))) in keys:
+                keys_by_id[row["_id"]] = key
+        matches = self._rows.find({"_id": {"$in": list(keys_by_id)}}, session=session)
+        return {
+            keys_by_id[row["_id"]]: from_document(row, Order)
+            async for row in matches.sort(orders.NEWEST).batch_size(orders.BATCH)
+        }
+
     async def totals(self, event_id: str, kind: GuestKind) -> GuestTotals:
         """Return the totals of the orders that are not cancelled."""
-        sums = {"orders": {"$sum": 1}, "tickets": _count(SOLD), "arrived": _count({"USED"})}
+        sums = {
+            "orders": {"$sum": 1},
+            "tickets": orders.ticket_count(SOLD),
+            "arrived": orders.ticket_count({"USED"}),
+        }
         stages = [{"$match": _valid(event_id, kind)}, {"$group": {"_id": None, **sums}}]
         async for row in await self._rows.aggregate(stages):
             return GuestTotals(row["orders"], row["tickets"], row["arrived"])
@@ -120,18 +149,18 @@ class MongoGuestList:
             "$set": {"tickets.$[].attendeeName": "", "guest.isErased": True},
             # The digest is a hash of the name and the email address.
             "$unset": dict.fromkeys(
-                ["guest.email", "guest.eraseAt", "purchaseDigest", *OUTDATED_FIELDS], ""
+                ["guest.email", "guest.note", "guest.eraseAt", "purchaseDigest", *OUTDATED_FIELDS],
+                "",
             ),
             "$inc": {"version": 1},
         }
         await self._rows.update_many({**NOT_ERASED, "$or": is_due}, change)
 
+    async def erase_remaining_notes(self) -> None:
+        """Erase the notes of guests whom release 0.2.0 has erased. It knows no notes."""
+        change = {"$unset": {"guest.note": ""}, "$inc": {"version": 1}}
+        await self._rows.update_many({**_HAS_NOTE, "guest.isErased": True}, change)
+
 
 def _valid(event_id: str, kind: GuestKind) -> Document:
     return {**ERASED_OR_NOT, "eventId": event_id, "guest.kind": kind, "status": "COMPLETED"}
-
-
-def _count(statuses: Collection[str]) -> Document:
-    """Return a `$group` accumulator that counts the tickets with one of these statuses."""
-    matching = {"input": "$tickets", "cond": {"$in": ["$$this.status", list(statuses)]}}
-    return {"$sum": {"$size": {"$filter": matching}}}

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.wiring import Core, Feature
+from services.ticketing.guest_hosts.storage import MongoHosts
 from services.ticketing.guest_list.application import (
     GuestListFollower,
     GuestListUseCases,
@@ -12,7 +13,7 @@ from services.ticketing.guest_list.application import (
 )
 from services.ticketing.guest_list.gateways import HttpSenders
 from services.ticketing.guest_list.http import Dependencies
-from services.ticketing.guest_list.storage import MongoGuestList
+from services.ticketing.guest_list.storage import INDEXES, MongoGuestList
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -36,7 +37,9 @@ def build(core: Core, *, order_writer: OrderWriter, senders: HttpSenders) -> Gue
         users=core.users,
         ticket_types=core.ticket_types,
         orders=core.orders,
+        allotments=core.allotments,
         guest_list=guest_list,
+        hosts=MongoHosts(core.database),
         revoked_tickets=Revocations(core.database, "guest ticket"),
         order_writer=order_writer,
         restrictions=core.restrictions,
@@ -50,6 +53,7 @@ def build(core: Core, *, order_writer: OrderWriter, senders: HttpSenders) -> Gue
     return GuestList(
         feature=Feature(
             dependencies=Dependencies(guests=guests),
+            indexes=[INDEXES],
             jobs={"guest retention": retention.run},
             reapply_revocations=[guests.reapply_revocations],
         ),

@@ -27,6 +27,7 @@ from services.ticketing.core.domain.scopes import Standing, from_key
 from services.ticketing.door.application.management import DoorManagement
 from services.ticketing.guest_list.application import GuestListUseCases
 from services.ticketing.leftovers.storage import MongoLeftovers, Records
+from services.ticketing.outside_tickets.application import OutsideTicketUseCases
 from services.ticketing.promo_codes.application.management import PromoCodeManagement
 from services.ticketing.promoters.application.management import PromoterUseCases
 
@@ -39,6 +40,7 @@ PERMISSIONS: Mapping[LeftoverKind, Permission] = {
     "promo-code": Permission.EDIT_EVENTS,
     "guest-list": Permission.MANAGE_DOOR,
     "complimentary": Permission.EDIT_EVENTS,
+    "outside-tickets": Permission.EDIT_EVENTS,
 }
 
 
@@ -56,6 +58,7 @@ class LeftoverReview:
     promoters: PromoterUseCases
     promo_codes: PromoCodeManagement
     guests: GuestListUseCases
+    outside_tickets: OutsideTicketUseCases
     outbox: Outbox
     transaction: Transaction
 
@@ -134,6 +137,8 @@ class LeftoverReview:
             case "guest-list" | "complimentary":
                 for order_id in records.ids:
                     await self.guests.revoke(caller, event_id, order_id, kind)
+            case "outside-tickets":
+                await self.outside_tickets.cancel_orders(caller, event_id, records.ids)
             case _:
                 await self.door.revoke_device(caller, event_id, records.ids[0])
 

@@ -19,7 +19,10 @@ from services.ticketing.promoters import storage as promoters
 # A door stays open for up to a day after the end, which defaults to a day after the start.
 RECENT = timedelta(days=2)
 INDEXES: mongo.Indexes = {
-    orders.COLLECTION: [IndexModel("guest.addedBy", sparse=True)],
+    orders.COLLECTION: [
+        IndexModel("guest.addedBy", sparse=True),
+        IndexModel("outside.addedBy", sparse=True),
+    ],
     promo_codes.COLLECTION: [IndexModel("addedBy", sparse=True)],
     promoters.COLLECTION: [IndexModel("addedBy", sparse=True)],
 }
@@ -69,6 +72,13 @@ SOURCES: Mapping[LeftoverKind, Source] = {
     ),
     "guest-list": _guests("guest-list"),
     "complimentary": _guests("complimentary"),
+    "outside-tickets": Source(
+        orders.COLLECTION,
+        {"outside.source": {"$exists": True}, "tickets.status": "ACTIVE"},
+        label={"$first": "$tickets.attendeeName"},
+        group_id="$eventId",
+        author="outside.addedBy",
+    ),
 }
 
 
@@ -153,8 +163,8 @@ class MongoLeftovers:
         )
 
     async def forget_author(self, user_id: str) -> None:
-        """Anonymize the author of links, codes and guests, up to the write limit."""
-        for kind in ("promoter-link", "promo-code", "guest-list"):
+        """Anonymize the author of links, codes and tickets, up to the write limit."""
+        for kind in ("promoter-link", "promo-code", "guest-list", "outside-tickets"):
             source = SOURCES[kind]
             await mongo.update_within_budget(
                 self._database[source.collection],

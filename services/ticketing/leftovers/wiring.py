@@ -8,6 +8,7 @@ from services.ticketing.guest_list.application import GuestListUseCases
 from services.ticketing.leftovers.application import AuthorData, LeftoverReview
 from services.ticketing.leftovers.http import Dependencies
 from services.ticketing.leftovers.storage import INDEXES, MongoLeftovers
+from services.ticketing.outside_tickets.application import OutsideTicketUseCases
 from services.ticketing.promo_codes.application.management import PromoCodeManagement
 from services.ticketing.promoters.application.management import PromoterUseCases
 
@@ -26,6 +27,7 @@ def build(
     promoters: PromoterUseCases,
     promo_codes: PromoCodeManagement,
     guests: GuestListUseCases,
+    outside_tickets: OutsideTicketUseCases,
 ) -> Leftovers:
     """Build the review from the use cases that revoke each kind."""
     records = MongoLeftovers(core.database, core.clock)
@@ -37,6 +39,7 @@ def build(
         promoters=promoters,
         promo_codes=promo_codes,
         guests=guests,
+        outside_tickets=outside_tickets,
         outbox=core.outbox,
         transaction=core.transaction,
     )

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from services.ticketing.catalog.application.ticket_types import TicketTypeUseCases
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.door.application.management import DoorManagement
+from services.ticketing.guest_hosts.storage import MongoHosts
 from services.ticketing.promo_codes.application.management import PromoCodeManagement
 from services.ticketing.promoters.application.management import PromoterUseCases
 from services.ticketing.sale_setups.application.duplicates import Duplicates
@@ -58,6 +59,7 @@ def build(
         ticket_type_use_cases=ticket_types,
         promo_codes=promo_codes,
         promoters=promoters,
+        hosts=MongoHosts(core.database),
         door_access=core.door_access,
         outbox=core.outbox,
         transaction=core.transaction,

@@ -123,7 +123,8 @@ class Club:
 
     async def add(self, *emails: str) -> Any:
         response = await import_text(self.backend, self.owner, "\n".join(emails))
-        return response.raise_for_status().json()
+        result = response.raise_for_status().json()
+        return {name: result[name] for name in ("added", "unchanged", "skipped")}
 
     async def open_link(self, method: str, recipient: Any) -> httpx.Response:
         path = urlsplit(recipient["unsubscribeUrl"]).path

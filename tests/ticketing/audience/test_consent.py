@@ -192,7 +192,7 @@ async def test_suppressions_survive_imports_erasure_and_restores(club: Club) -> 
     assert erased not in str(await club.back_up())
 
     variant = left.upper().replace("@", "+again@")
-    assert await club.add(*emails, variant) == {"added": 0, "existing": 1, "suppressed": 5}
+    assert await club.add(*emails, variant) == {"added": 0, "unchanged": 1, "skipped": 5}
     assert await club.emails() == {staying}
     await club.restore(backup)
     assert await club.emails() == {staying}
@@ -200,7 +200,7 @@ async def test_suppressions_survive_imports_erasure_and_restores(club: Club) -> 
 
     await club.restore(empty)
     assert (await club.open_link("POST", recipients[staying])).status_code == 200
-    assert await club.add(*emails) == {"added": 0, "existing": 0, "suppressed": 5}
+    assert await club.add(*emails) == {"added": 0, "unchanged": 0, "skipped": 5}
 
 
 async def test_contact_that_was_imported_during_its_suppression_gets_no_email(club: Club) -> None:
@@ -272,7 +272,7 @@ async def test_erasure_leaves_only_a_suppression_until_the_organizer_is_erased(c
     stored = await club.back_up()
     assert stored[contacts.COLLECTION] == []
     assert "@" not in str(stored)
-    assert (await club.add(member.email, guest_email, address()))["suppressed"] == 2
+    assert (await club.add(member.email, guest_email, address()))["skipped"] == 2
 
     await backend.delete_account(club.owner)
     await backend.drain()
@@ -284,7 +284,7 @@ async def test_import_respects_other_spellings_and_the_status_column(club: Club)
     await club.unsubscribe("x@example.com")
     await club.unsubscribe("x@xn--exmple-cua.com")
     rows = ("x@\uff45xample.com,", "x@exämple.com,", "y@example.com,cleaned")
-    assert await club.add("email,status", *rows) == {"added": 0, "existing": 0, "suppressed": 3}
+    assert await club.add("email,status", *rows) == {"added": 0, "unchanged": 0, "skipped": 3}
     await club.guest_order("x@\uff45xample.com", is_typed=True)
     assert await club.emails() == set()
 

@@ -99,7 +99,7 @@ async def test_import_needs_a_declaration_and_is_all_or_nothing(club: Club) -> N
     assert await club.emails() == set()
 
     emails = [address() for _ in range(1_001)]
-    assert await club.add(*emails) == {"added": 1_001, "existing": 0, "suppressed": 0}
+    assert await club.add(*emails) == {"added": 1_001, "unchanged": 0, "skipped": 0}
     (record,) = (await club.contact(emails[0]))["records"]
     summary = await club.audience("GET", "", params={"wordingLanguage": "it"})
     assert (record["wording"], record["origin"]) == (summary["declaration"], "Door list")
@@ -110,6 +110,18 @@ async def test_import_needs_a_declaration_and_is_all_or_nothing(club: Club) -> N
     )
     assert (first["hasMore"], last["hasMore"]) == (True, False)
     assert len({*first["contactIds"], *last["contactIds"]}) == summary["subscribers"] == 1_001
+
+
+async def test_dry_run_subscribes_no_address_and_skipping_keeps_the_valid_rows(club: Club) -> None:
+    email = address()
+    text = f"{email}\nada@"
+    fields = {"hasConsent": False, "origin": "", "isDryRun": True}
+    forecast = (await import_text(club.backend, club.owner, text, **fields)).json()
+    assert (forecast["added"], forecast["errors"][0]["row"]) == (1, 2)
+    assert await club.emails() == set()
+
+    await import_text(club.backend, club.owner, text, skipsInvalid=True)
+    assert await club.emails() == {email}
 
 
 async def test_organizer_cannot_reach_the_contacts_of_another(club: Club) -> None:
@@ -145,7 +157,7 @@ async def test_export_needs_step_up_is_audited_and_has_no_formulas(club: Club) -
     assert (row[0], row[3], row[-1]) == ("'-1+2@example.com", "import", "'=cmd()")
     actions = [entry["action"] for entry in await audit_entries(backend, club.owner.id)]
     assert actions.count("organization.export-audience") == 1
-    assert (await club.add(export.text))["existing"] == 1
+    assert (await club.add(export.text))["unchanged"] == 1
 
 
 async def test_sender_is_verified_only_while_approved_and_visible(club: Club) -> None:

@@ -18,6 +18,7 @@ from services.kit.runtime.clock import utc_now
 from services.kit.storage import revocations
 from services.ticketing.core.domain.emails import email_address
 from services.ticketing.core.domain.events import Event
+from services.ticketing.core.domain.issuing import check_accepts_guests
 from services.ticketing.guest_list import domain as guests
 from services.ticketing.guest_list.application import GuestListUseCases, GuestRetention
 from services.users.application.team_models import Access
@@ -171,7 +172,7 @@ async def test_guest_can_be_added_after_the_sale_has_closed(party: Party) -> Non
 )
 def test_event_that_does_not_take_place_rejects_guests(event: Event) -> None:
     with pytest.raises(ConflictError):
-        guests.check_accepts_guests(event, utc_now())
+        check_accepts_guests(event, utc_now())
 
 
 @pytest.mark.parametrize(

@@ -34,6 +34,7 @@ from services.ticketing.audience.domain.contacts import (
 from services.ticketing.audience.storage.contacts import BATCH, MongoContacts, MongoSuppressions
 from services.ticketing.core.application.ports import HourlyCounters
 from services.ticketing.core.domain.emails import valid_language
+from services.ticketing.core.domain.issuing import Outcome
 
 MAX_ORIGIN = 200
 # Imports stop here, because a segment is evaluated in memory. Checkouts still add subscribers.
@@ -59,14 +60,6 @@ class Declaration(NamedTuple):
     has_consent: bool
     origin: str
     language: str
-
-
-class ImportResult(NamedTuple):
-    """How many addresses were subscribed, were contacts already, or are suppressed."""
-
-    added: int
-    existing: int
-    suppressed: int
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -159,12 +152,12 @@ class AudienceUseCases:
         caller: Identity,
         organization_id: str,
         emails: Sequence[str],
-        declaration: Declaration,
-    ) -> ImportResult:
-        """Subscribe valid, distinct canonical addresses on the organizer's word.
+        declaration: Declaration | None,
+    ) -> list[Outcome]:
+        """Subscribe valid, distinct canonical addresses, and return the outcome of each.
 
         Existing contacts and suppressed addresses stay unchanged. An interrupted import can
-        therefore be repeated.
+        therefore be repeated. Without the organizer's declaration, nothing is stored.
 
         Raises:
             InvalidError: the declaration is incomplete.
@@ -172,23 +165,46 @@ class AudienceUseCases:
             TooManyRequestsError: the organization has started too many imports in this hour.
         """
         check_organization(caller, organization_id)
-        consent = self._declared_consent(declaration)
+        consent = declaration and self._declared_consent(declaration)
         if await self.contacts.count(organization_id) + len(emails) > MAX_CONTACTS:
             message = f"text: imports can fill an audience up to {MAX_CONTACTS} contacts"
             raise ConflictError(message, field="text")
-        await self.transaction(lambda: self._record_import(caller, organization_id, len(emails)))
-        added = 0
-        suppressed = 0
+        if consent:
+            count = len(emails)
+            await self.transaction(lambda: self._record_import(caller, organization_id, count))
+        outcomes: list[Outcome] = []
         for start in range(0, len(emails), BATCH):
             batch = emails[start : start + BATCH]
-            contacts = await asyncio.to_thread(self._contacts, organization_id, batch, consent)
-            suppressions = await self.suppressions.list_by_mailboxes([item.id for item in contacts])
-            blocked = {mailbox_of(suppression.id) for suppression in suppressions}
-            allowed = [contact for contact in contacts if mailbox_of(contact.id) not in blocked]
-            added += await self.contacts.insert_missing(allowed)
-            suppressed += len(contacts) - len(allowed)
-        SUBSCRIPTIONS.labels("import").inc(added)
-        return ImportResult(added, len(emails) - added - suppressed, suppressed)
+            outcomes += await self._import_batch(organization_id, batch, consent)
+        return outcomes
+
+    async def _import_batch(
+        self, organization_id: str, emails: Sequence[str], consent: ConsentRecord | None
+    ) -> list[Outcome]:
+        emails_by_id = await asyncio.to_thread(self._by_contact_id, organization_id, emails)
+        suppressions = await self.suppressions.list_by_mailboxes(emails_by_id)
+        blocked = {mailbox_of(suppression.id) for suppression in suppressions}
+        existing_ids = await self.contacts.existing_ids(emails_by_id)
+        outcomes: dict[str, Outcome] = {}
+        for contact_id in emails_by_id:
+            if mailbox_of(contact_id) in blocked:
+                outcomes[contact_id] = "skipped"
+            else:
+                outcomes[contact_id] = "unchanged" if contact_id in existing_ids else "added"
+        if consent:
+            contacts = [
+                Contact(
+                    id=contact_id,
+                    organization_id=organization_id,
+                    email=email,
+                    language=consent.language,
+                    created_at=consent.at,
+                ).with_record(consent)
+                for contact_id, email in emails_by_id.items()
+                if outcomes[contact_id] == "added"
+            ]
+            SUBSCRIPTIONS.labels("import").inc(await self.contacts.insert_missing(contacts))
+        return list(outcomes.values())
 
     def _declared_consent(self, declaration: Declaration) -> ConsentRecord:
         if not declaration.has_consent:
@@ -213,16 +229,5 @@ class AudienceUseCases:
             self.outbox, caller, "organization.import-audience", organization_id, str(count)
         )
 
-    def _contacts(
-        self, organization_id: str, emails: Sequence[str], consent: ConsentRecord
-    ) -> list[Contact]:
-        return [
-            Contact(
-                id=self.keys.contact_id(organization_id, email),
-                organization_id=organization_id,
-                email=email,
-                language=consent.language,
-                created_at=consent.at,
-            ).with_record(consent)
-            for email in emails
-        ]
+    def _by_contact_id(self, organization_id: str, emails: Sequence[str]) -> dict[str, str]:
+        return {self.keys.contact_id(organization_id, email): email for email in emails}

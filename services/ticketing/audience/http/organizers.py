@@ -1,13 +1,12 @@
-"""Routes with which an organizer reads, imports and exports its audience."""
+"""Routes with which an organizer reads and exports its audience."""
 
-import asyncio
 from collections.abc import AsyncIterator
 from typing import Annotated, Any, cast
 from zoneinfo import ZoneInfo
 
 from litestar import Controller, delete, get, post
 from litestar.di import NamedDependency
-from litestar.params import FromPath, FromQuery, JSONBody, QueryParameter
+from litestar.params import FromPath, FromQuery, QueryParameter
 from litestar.response import Stream
 
 from services.contracts.audience import MAX_CITY, MAX_DAYS, Segment, SegmentSize
@@ -18,8 +17,7 @@ from services.kit.http.download_links import Download
 from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.paging import cursor_window, parse_integer
 from services.kit.http.teams import team_permission
-from services.ticketing.audience.application.management import AudienceUseCases, Declaration
-from services.ticketing.audience.domain import address_lists
+from services.ticketing.audience.application.management import AudienceUseCases
 from services.ticketing.audience.domain.contacts import Contact
 from services.ticketing.audience.http import schemas
 from services.ticketing.core.application.bulk_guard import BulkGuard
@@ -34,7 +32,6 @@ from services.ticketing.core.http.parameters import EventId, Number, choice
 
 ACTIVITIES = ("any", "bought", "attended")
 COLUMNS = ("email", "language", "subscribed (UTC)", "source", "confirmed", "wording", "origin")
-IMPORT_BYTES = 5_000_000
 MANAGE = team_permission(Permission.MANAGE_AUDIENCE)
 SHOWS_ADDRESSES = {**MANAGE, **DENIES_SUSPENDED}
 Audience = NamedDependency[AudienceUseCases]
@@ -143,37 +140,6 @@ class AudienceController(Controller):
         contacts = await audience.export(caller, organization_id, segment)
         headers = {"Content-Disposition": 'attachment; filename="subscribers.csv"'}
         return Stream(_lines(contacts), headers=headers, media_type=f"{CSV}; charset=utf-8")
-
-    @post(
-        "/imports",
-        status_code=200,
-        request_max_body_size=IMPORT_BYTES,
-        responses=documented(400, 401, 403, 409, 429, 503),
-        summary="Import subscribers",
-        operation_id="importSubscribers",
-        opt=MANAGE,
-    )
-    async def import_contacts(
-        self,
-        organization_id: FromPath[str],
-        data: JSONBody[schemas.ContactImportInput],
-        caller: Caller,
-        audience: Audience,
-    ) -> schemas.ContactImportView:
-        """Subscribe addresses. An unsubscribed or suppressed address stays so.
-
-        A row that the file marks as unsubscribed or bounced is skipped, and counts as `suppressed`.
-        If a line is invalid, nothing is imported. Repeating an import changes nothing.
-        """
-        audience.check_access(caller, organization_id)
-        emails, unsubscribed = await asyncio.to_thread(address_lists.parse, data.text)
-        declaration = Declaration(data.has_consent, data.origin, data.language)
-        result = await audience.import_addresses(caller, organization_id, emails, declaration)
-        return schemas.ContactImportView(
-            added=result.added,
-            existing=result.existing,
-            suppressed=result.suppressed + unsubscribed,
-        )
 
     @post(
         "/contacts/{contact_id:str}/unsubscribe",

@@ -4,10 +4,8 @@ from typing import Annotated, Literal
 
 from litestar.params import QueryParameter
 
-from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
+from services.kit.http.schemas import CursorPage, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
-from services.ticketing.audience.application.management import MAX_ORIGIN
-from services.ticketing.audience.domain.address_lists import MAX_ADDRESSES
 from services.ticketing.audience.domain.contacts import ConsentRecord, Contact, Source
 
 Language = Annotated[str, QueryParameter(name="wordingLanguage", max_length=10)]
@@ -52,35 +50,6 @@ class AudienceView(View, frozen=True, kw_only=True):
     subscribers: Annotated[int, about("Number of subscribed contacts.")]
     cities: Annotated[list[str], about("The cities of the organization's events, for segments.")]
     declaration: Annotated[str, about("The text that `hasConsent` accepts in an import.")]
-
-
-class ContactImportInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """Addresses whose owners have consented elsewhere."""
-
-    text: Annotated[
-        str,
-        about(
-            f"Up to {MAX_ADDRESSES} addresses: one per line, or a CSV file with one in each row.",
-            "ada@example.com",
-        ),
-    ]
-    has_consent: Annotated[bool, about("Accepts the audience's `declaration`.", example=True)]
-    origin: Annotated[
-        str,
-        about(
-            f"Where and when consent was collected. At most {MAX_ORIGIN} characters.",
-            "Newsletter form on our website",
-        ),
-    ]
-    language: Annotated[str, about("Language of the declaration and of the emails.", "en")]
-
-
-class ContactImportView(View, frozen=True, kw_only=True):
-    """The result of an import."""
-
-    added: Annotated[int, about("Number of new subscribers.")]
-    existing: Annotated[int, about("Number of addresses that were contacts already.")]
-    suppressed: Annotated[int, about("Number of addresses that stay unsubscribed.")]
 
 
 class ConsentRequestView(View, frozen=True, kw_only=True):

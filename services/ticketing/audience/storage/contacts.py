@@ -56,6 +56,10 @@ class MongoContacts:
         query = {"_id": {"$in": list(contact_ids)}}
         return await self._list(query, len(contact_ids)) if contact_ids else []
 
+    async def existing_ids(self, contact_ids: Collection[str]) -> Collection[str]:
+        """Return the IDs that belong to a contact."""
+        return set(await self._rows.distinct("_id", {"_id": {"$in": list(contact_ids)}}))
+
     async def list_by_account(self, account_id: str, email: str | None = None) -> list[Contact]:
         """Return the contacts of an account, and those of its verified address if it is given."""
         either = [{"accountId": account_id}, *([{"email": email}] if email else [])]

@@ -50,9 +50,9 @@ class Sealed(msgspec.Struct, frozen=True, kw_only=True):
     sealed_id: str
 
 
-def seal(ticket_id: str, short_code: str) -> Sealed:
+def seal(ticket_id: str, short_code: str, salt: str = "") -> Sealed:
     """Encrypt a ticket ID with the bytes of the code's digest that `salted_hash` omits."""
-    salt = f"sealed_{hashlib.sha256(ticket_id.encode()).hexdigest()[:16]}"
+    salt = salt or f"sealed_{hashlib.sha256(ticket_id.encode()).hexdigest()[:16]}"
     ticket_uuid = uuid.UUID(ticket_id.removeprefix("ticket_"))
     pad = int.from_bytes(_digest(salt, short_code)[HASH_BYTES : HASH_BYTES + 16])
     return Sealed(

@@ -526,6 +526,12 @@ class MongoOrders:
         return result.modified_count
 
 
+def ticket_count(statuses: Collection[str]) -> Document:
+    """Return a `$group` accumulator that counts the tickets with one of these statuses."""
+    matching = {"input": "$tickets", "cond": {"$in": ["$$this.status", list(statuses)]}}
+    return {"$sum": {"$size": {"$filter": matching}}}
+
+
 def bought_by(buyer_id: str) -> Document:
     """Return a filter for the orders with a `buyer_id`."""
     if is_guest_buyer(buyer_id):

@@ -19,6 +19,7 @@ from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, Ticket
 from services.ticketing.core.domain.ticket_codes import TicketCode
 from services.ticketing.door.application.account_check_in import AccountCheckIn
+from services.ticketing.door.application.outside_codes import find_outside_order
 from services.ticketing.door.application.ports import SettingsStore
 from services.ticketing.door.application.short_codes import ShortCodeLookup
 from services.ticketing.door.domain.verdicts import Verdict
@@ -149,6 +150,20 @@ class AdmissionUseCases:
         is_barred = is_lead and await self.bars.covers_holder(event, order, ticket)
         admission = await self._mark_used(caller, order, ticket, event, presented, key)
         return msgspec.structs.replace(admission, is_barred=is_barred)
+
+    async def resolve_outside_code(
+        self, caller: Identity, text: str, event_id: str
+    ) -> TicketCode | None:
+        """Return the signed code of the event's outside ticket with a scanned text, if any.
+
+        Raises:
+            ForbiddenError: the caller may not check in the event's attendees.
+            NotFoundError: the event is unknown or a hidden draft.
+        """
+        event = await get_event(self.events, event_id, caller.user_id)
+        await self.door_access.check(caller, event_id, event)
+        order = await find_outside_order(self.orders, event_id, text)
+        return order and self.keys.sign(event_id, order.tickets[0])
 
     async def resolve_short_code(
         self, caller: Identity, short_code: str, event_id: str | None

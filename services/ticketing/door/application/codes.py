@@ -9,6 +9,7 @@ from services.contracts.errors import NotFoundError
 from services.ticketing.core.application.ports import Orders
 from services.ticketing.core.domain import holders, short_codes, ticket_codes
 from services.ticketing.core.domain.orders import Order, Ticket
+from services.ticketing.door.application.outside_codes import find_outside_order
 from services.ticketing.door.application.sessions import DeviceSession
 from services.ticketing.door.application.short_codes import ShortCodeLookup
 from services.ticketing.door.domain.verdicts import Verdict
@@ -81,6 +82,17 @@ class TicketCodeReader:
         return scanned.order, _group(scanned).tickets
 
     async def _verify(self, session: DeviceSession, text: str) -> Found | NotFound:
+        event_id = session.device.event_id
+        # An outside code can look like a short code, or be signed by another installation.
+        is_signed = ticket_codes.parse(text) is not None
+        own = await self._verify_own(session, text) if is_signed else None
+        if isinstance(own, Found):
+            return own
+        if order := await find_outside_order(self.orders, event_id, text):
+            return _by_id(order, order.tickets[0].id)
+        return own or await self._verify_own(session, text)
+
+    async def _verify_own(self, session: DeviceSession, text: str) -> Found | NotFound:
         event_id = session.device.event_id
         if short_code := short_codes.parse(text):
             code = await self.short_code_lookup.signed_code(event_id, short_code)

@@ -192,11 +192,13 @@ class ScannedCodeController(Controller):
         """Verify a scanned code and check in its ticket, by the same rules as a check-in by ID.
 
         Characters that a hand scanner typed with Caps Lock or the wrong keyboard layout are
-        corrected. The old code of a reissued ticket is rejected as `replaced`. A short code needs
-        `eventId`.
+        corrected. The old code of a reissued ticket is rejected as `replaced`. A short code and the
+        code of an outside ticket need `eventId`.
         """
         code = ticket_codes.parse(data.code)
-        if short_code := short_codes.parse(data.code):
+        if code is None and data.event_id is not None:
+            code = await admissions.resolve_outside_code(caller, data.code, data.event_id)
+        if code is None and (short_code := short_codes.parse(data.code)):
             code = await admissions.resolve_short_code(caller, short_code, data.event_id)
         if code is None:
             raise InvalidError("code: expected a ticket code", code="unreadable-code", field="code")

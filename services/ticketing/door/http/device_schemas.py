@@ -7,7 +7,7 @@ from typing import Annotated, Any
 import msgspec
 
 from services.kit.http.schemas import Input, View, about
-from services.ticketing.core.domain import holders, short_codes
+from services.ticketing.core.domain import holders, outside_codes, short_codes
 from services.ticketing.core.domain.add_ons import AddOn
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, Ticket, door_state
@@ -292,6 +292,8 @@ class DoorTicketRow(View, frozen=True, kw_only=True):
     name: Annotated[str | None, about("For a lead, the attendee's name.")] = None
     group: Annotated[str | None, about("For a lead, equal for one holder in an order.")] = None
     is_guest: Annotated[bool, about("For a lead, whether this is a guest list entry.")] = False
+    note: Annotated[str | None, about("For a lead, the note of a guest list entry.")] = None
+    host: Annotated[str | None, about("For a lead, the host of a guest list entry.")] = None
 
 
 def ticket_row(session: DeviceSession, order: Order, ticket: Ticket) -> DoorTicketRow:
@@ -321,6 +323,8 @@ def ticket_row(session: DeviceSession, order: Order, ticket: Ticket) -> DoorTick
         name=None if hides_name else ticket.attendee_name,
         group=group if _group_size(order, ticket) > 1 else None,
         is_guest=order.guest is not None and order.guest.kind == "guest-list",
+        note=(order.guest and order.guest.note) or None,
+        host=(order.guest and order.guest.host) or None,
     )
 
 
@@ -334,7 +338,7 @@ def ticket_rows(session: DeviceSession, *orders: Order) -> list[DoorTicketRow]:
 
 
 class DoorSealedRow(View, frozen=True, kw_only=True):
-    """A valid ticket of generation 0 that only its short code identifies."""
+    """A ticket of generation 0 that only its short code or its outside code identifies."""
 
     id: Annotated[str, about("ID of the row.")]
     type_id: Annotated[str, about("ID of the ticket type.")]
@@ -345,11 +349,28 @@ class DoorSealedRow(View, frozen=True, kw_only=True):
 
 def sealed_rows(session: DeviceSession, *orders: Order) -> list[DoorSealedRow]:
     """Convert all tickets of the orders without revealing their IDs, which are credentials."""
-    return [_sealed_row(session, ticket) for order in orders for ticket in order.tickets]
+    return [
+        _sealed_row(
+            ticket, short_codes.seal(ticket.id, session.short_code(ticket.id, ticket.generation))
+        )
+        for order in orders
+        for ticket in order.tickets
+        if order.outside is None
+    ]
 
 
-def _sealed_row(session: DeviceSession, ticket: Ticket) -> DoorSealedRow:
-    sealed = short_codes.seal(ticket.id, session.short_code(ticket.id, ticket.generation))
+def outside_rows(*orders: Order) -> list[DoorSealedRow]:
+    """Return the rows by which a device recognizes the codes of the orders' outside tickets."""
+    rows = []
+    for order in orders:
+        if code := order.outside and outside_codes.parse(order.outside.code):
+            ticket = order.tickets[0]
+            row_id = outside_codes.row_id(order.event_id, code)
+            rows.append(_sealed_row(ticket, short_codes.seal(ticket.id, code, row_id)))
+    return rows
+
+
+def _sealed_row(ticket: Ticket, sealed: short_codes.Sealed) -> DoorSealedRow:
     return DoorSealedRow(
         id=sealed.salt,
         type_id=ticket.type_id,
@@ -374,7 +395,9 @@ class DoorSyncView(View, frozen=True, kw_only=True):
     is_reset: Annotated[bool, about("Whether to replace all tickets and upload all scans again.")]
     config: Annotated[DoorConfig, about("The configuration. Apply it on the last page.")]
     tickets: Annotated[list[DoorTicketRow], about("The changed tickets.")]
-    sealed_tickets: Annotated[list[DoorSealedRow], about("For a scanner, the other new tickets.")]
+    sealed_tickets: Annotated[
+        list[DoorSealedRow], about("Outside tickets, and for a scanner the other new tickets.")
+    ]
     barred_tickets: Annotated[
         list[BarredTicketView] | None,
         about("For a lead, all tickets of barred people. Replace the list on the last page."),

@@ -67,7 +67,10 @@ class DoorDeviceController(Controller):
             has_more=page.has_more,
             is_reset=page.is_reset,
             tickets=schemas.ticket_rows(session, *page.orders),
-            sealed_tickets=schemas.sealed_rows(session, *page.sealed_orders),
+            sealed_tickets=[
+                *schemas.sealed_rows(session, *page.sealed_orders),
+                *schemas.outside_rows(*page.orders, *page.sealed_orders),
+            ],
             barred_tickets=list(map(barred_ticket_view, page.barred_tickets)) or None,
             config=schemas.config_view(session, _now(), page.add_ons),
         )

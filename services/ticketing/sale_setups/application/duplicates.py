@@ -16,6 +16,7 @@ from services.ticketing.core.application.ports import Events
 from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.scopes import Standing, key_of
+from services.ticketing.guest_hosts.storage import MongoHosts
 from services.ticketing.promo_codes.application.management import PromoCodeManagement
 from services.ticketing.promoters.application.management import PromoterUseCases
 from services.ticketing.sale_setups.application.merger import SetupMerger
@@ -48,6 +49,7 @@ class Duplicates:
     ticket_type_use_cases: TicketTypeUseCases
     promo_codes: PromoCodeManagement
     promoters: PromoterUseCases
+    hosts: MongoHosts
     door_access: DoorAccess
     outbox: Outbox
     transaction: Transaction
@@ -66,10 +68,11 @@ class Duplicates:
             return CopyOptions()
         setup = await self.merger.read(event_id, event)
         may_add_promoters = caller.can(Permission.READ_SALES)
+        has_door = setup.door != DoorSetup() or bool(await self.hosts.list_by_scopes(event_id))
         return CopyOptions(
             promo_codes=len(await self.promo_codes.list_reusable(event_id)),
             promoters=await self.promoters.count(event_id) if may_add_promoters else 0,
-            has_door_settings=caller.can(Permission.MANAGE_DOOR) and setup.door != DoorSetup(),
+            has_door_settings=caller.can(Permission.MANAGE_DOOR) and has_door,
             has_series_items=await self._has_series_items(event),
         )
 
@@ -116,6 +119,8 @@ class Duplicates:
             if extras.promo_codes:
                 change = EventChange(event_id=event_id, before=source, after=event, at=self.clock())
                 await self.promo_codes.copy(caller, source_id, change)
+            if extras.door_settings:
+                await self.hosts.copy(source_id, event_id)
             if extras.promoters:
                 await self.promoters.copy(caller, source_id, event_id, event)
             await audit.record_team_action(self.outbox, caller, "event.copy-setup", event_id)

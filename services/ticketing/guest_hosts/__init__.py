@@ -1,0 +1,1 @@
+"""The hosts of a guest list, and their allowances."""

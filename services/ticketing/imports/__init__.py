@@ -1,0 +1,1 @@
+"""Imports outside tickets, guest lists and contacts from CSV files and pasted text."""

@@ -1,0 +1,1 @@
+"""Tickets that other platforms sold, and that the door accepts."""
