@@ -71,6 +71,7 @@ nav:
           - guides/sales-by-source.md
           - guides/run-the-door.md
           - guides/barred-list.md
+          - guides/box-office.md
           - guides/get-paid.md
           - guides/teams.md
       - Members:
@@ -131,6 +132,7 @@ nav:
           - lifecycle/artists.md
           - lifecycle/audience.md
           - lifecycle/barred-list.md
+          - lifecycle/box-office.md
           - lifecycle/campaigns.md
           - lifecycle/catalog.md
           - lifecycle/checkout.md

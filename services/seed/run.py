@@ -17,6 +17,7 @@ from services.seed import (
     artwork,
     attendees,
     audience,
+    box_office,
     campaigns,
     door,
     interactions,
@@ -238,6 +239,7 @@ class Seed:
         self._new_orders += new_orders
         if event.door:
             await door.set_up(self._api, event.door, event_id, self._sessions[event.organizer])
+            await box_office.set_up(self._api, event_id, self._sessions[event.organizer])
         if is_new and event.selling_tools:
             await SellingToolsSeed(sale, event.selling_tools).run()
         if is_new:

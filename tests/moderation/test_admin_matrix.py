@@ -55,6 +55,8 @@ OPEN_TO_SUSPENDED_ACCOUNTS = {
     "ticketing DELETE /transfers/{transfer_id}",
     "ticketing DELETE /users/{user_id}/subscriptions/{contact_id}",
     "ticketing POST /admission",
+    "ticketing POST /events/{event_id}/box-office/shifts/{shift_id}/count",
+    "ticketing POST /events/{event_id}/box-office/voids/{void_id}/decision",
     "ticketing POST /events/{event_id}/door/devices",
     "ticketing POST /events/{event_id}/refund",
     "ticketing POST /orders/{order_id}/cancellation",

@@ -12,7 +12,7 @@ from client import PASSWORD, eventually, local_date
 from in_process.backend import Backend, running
 from servers import Servers
 from services.kit.runtime.settings import load
-from services.seed import attendees, door, sellers, tables
+from services.seed import attendees, box_office, door, sellers, tables
 from services.seed.api import Api, Session
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS
 from services.seed.events import DemoEvent, demo_events
@@ -257,3 +257,21 @@ async def test_demo_questions_accept_the_demo_answers_and_bars_are_added(
     assert len(order["answers"]) == 3
     listed = await api.get(f"ticketing/organizations/{club.id}/bars", organizer)
     assert len(listed["items"]) == len(bars)
+
+
+@pytest.mark.parametrize("mode", ["none"])
+async def test_box_office_seeded_twice_has_one_closed_shift_without_conflicts(
+    installation: Backend, api: Api, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.seed.api.PASSWORD", PASSWORD)
+    club = await installation.register("organization")
+    organizer = Session(club.id, club.auth)
+    event_id = await installation.create_event(club, date=local_date(hours=1))
+    await installation.sell(club, event_id, price=20)
+
+    for _ in range(2):
+        await box_office.set_up(api, event_id, organizer)
+
+    (shift,) = (await api.get(f"ticketing/events/{event_id}/box-office/shifts", organizer))["items"]
+    result = shift["result"]
+    assert (shift["conflicts"], result["voids"], result["difference"]["amount"]) == (0, 1, -5)

@@ -86,6 +86,7 @@ NOT_FOR_ORGANIZERS = re.compile(
     # `test_audit.py` covers the pairing and the overrides of a device.
     r"|ticketing POST /door/(pairing|sync|scans|scan-batches|order-lookup)"
     r"|ticketing POST /door/redemption(s|-batches)"
+    r"|ticketing POST /door/box-office/.*"
 )
 CAUSE_REFUNDS = {
     "events PUT /{event_id}",

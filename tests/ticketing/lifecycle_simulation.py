@@ -11,7 +11,7 @@ from services.ticketing.door.application.admissions import UnsignedTicket
 from services.ticketing.door.domain.settings import DoorSettings
 from services.ticketing.door.domain.verdicts import Reentry
 from services.ticketing.transfers.application.transfers import Attendee
-from ticketing import simulation_add_ons
+from ticketing import simulation_add_ons, simulation_box_office
 from ticketing.money_audit import audit
 from ticketing.money_harness import EVENT_LENGTH, Platform, as_user
 from ticketing.money_simulation import POLICY, SELLERS, SETTINGS, Listing, Sale
@@ -56,6 +56,7 @@ WEIGHTS = {
     "restrict_event": 1,
     "lift_measures": 6,
     **simulation_add_ons.WEIGHTS,
+    **simulation_box_office.WEIGHTS,
 }
 OUTCOMES = {
     *("check-in before the start", "check-in during the event"),
@@ -74,6 +75,7 @@ class LifecycleSimulation(SellingSimulation):
     def __init__(self, platform: Platform) -> None:
         super().__init__(platform)
         self.entrance = Entrance(platform)
+        self.cashiers = simulation_box_office.Cashiers(self, self.entrance)
         self.rules = Rules(self, self.entrance)
         self.attendees = Attendees(self, self.rules)
         self.tables = Tables(self, self.rules)
@@ -117,6 +119,7 @@ class LifecycleSimulation(SellingSimulation):
         books = await audit(self.platform)
         (await check_stock(self.platform)).check_nothing_is_open()
         self.check_sales(books)
+        await self.cashiers.check()
         assert [
             item for item in books.settlements if item.state != "sent" or item.totals.held
         ] == []
@@ -400,6 +403,18 @@ class LifecycleSimulation(SellingSimulation):
             return False
         await self._scan(holding)
         return await self._move(holding.listing, holding.listing.start + timedelta(days=1))
+
+    async def sell_at_door(self) -> bool:
+        await self.cashiers.sell()
+        return True
+
+    async def void_door_sale(self) -> bool:
+        await self.cashiers.void()
+        return True
+
+    async def count_drawer(self) -> bool:
+        await self.cashiers.count()
+        return True
 
     async def undo_check_in(self) -> bool:
         holding = await self._pick_visitor()

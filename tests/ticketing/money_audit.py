@@ -156,7 +156,8 @@ class Audit:
             assert gross[settlement.id] == settlement.totals.revenue, settlement
             assert vat[settlement.id] == settlement.totals.vat, settlement
         documented = Counter(item.order_id for item in self.receipts if not item.corrects)
-        sold = [item.id for item in self.orders.values() if item.total and item.was_confirmed]
+        online = [item for item in self.orders.values() if item.door_sale is None]
+        sold = [item.id for item in online if item.total and item.was_confirmed]
         assert documented == Counter(sold)
 
 

@@ -9,11 +9,12 @@ from datetime import timedelta
 from typing import Any
 from urllib.parse import urlsplit
 
-from client import eventually, seller_details
+from client import eventually, local_date, seller_details
 from scene import Call, RouteCase, Scene, json_request, request
 from services.kit.runtime.clock import instant_text, utc_now
 from teams.steps import verify_email
 from ticketing.audience.club import address, import_text
+from ticketing.box_office.harness import BoxOffice, Till
 from ticketing.guest_checkout.buyer import Buyer, bearer
 
 TERMS = {"price": 15, "quantity": 100, "buyerLimit": 100}
@@ -315,6 +316,62 @@ async def _device_request(scene: Scene, route_case: RouteCase) -> Call:
     }
     headers = {"Authorization": f"Bearer {scene.cached_ids['device token']}"}
     return Call(route_case.path, {"json": bodies[route_case.path]}, headers=headers)
+
+
+async def _till(scene: Scene) -> tuple[BoxOffice, Till]:
+    """Return the box office of an event whose door is open, and a new shift on a new device."""
+    if "box office" not in scene.cached_ids:
+        event_id = await scene.client.create_event(scene.owner, date=local_date(hours=3))
+        type_id = await scene.client.sell(scene.owner, event_id, quantity=10_000)
+        scene.cached_ids["box office"] = f"{event_id} {type_id}"
+    office = BoxOffice(scene.client, scene.owner, *scene.cached_ids["box office"].split())
+    await office.set_prices({"amount": 15})
+    return office, await office.till()
+
+
+@request("ticketing GET /events/{event_id}/box-office/prices")
+@request("ticketing GET /events/{event_id}/box-office/shifts")
+@request("ticketing GET /events/{event_id}/box-office/voids")
+@request("ticketing PUT /events/{event_id}/box-office/prices/{type_id}")
+async def _door_prices(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, type_id = await _type(scene)
+    body = {"prices": [{"amount": 10, "untilMinutes": 60}], "offlineQuota": 5}
+    options = {"json": body} if route_case.path.endswith("{type_id}") else {}
+    return Call(route_case.path.format(event_id=event_id, type_id=type_id), options)
+
+
+@request("ticketing GET /events/{event_id}/box-office/shifts/{shift_id}/entries")
+@request("ticketing POST /events/{event_id}/box-office/shifts/{shift_id}/count")
+@request("ticketing POST /events/{event_id}/box-office/voids/{void_id}/decision")
+async def _shift_request(scene: Scene, route_case: RouteCase) -> Call:
+    office, till = await _till(scene)
+    void_id = await till.void(await till.sell(1))
+    action = route_case.path.rpartition("/")[2]
+    if action == "entries":
+        await till.close(0)
+    bodies = {"count": {"counted": 0}, "decision": {"isApproved": True}}
+    path = route_case.path.format(event_id=office.event_id, shift_id=till.shift_id, void_id=void_id)
+    return Call(path, {"json": bodies[action]} if action in bodies else {})
+
+
+@request("ticketing POST /door/box-office/sync")
+@request("ticketing POST /door/box-office/entries")
+@request("ticketing POST /door/box-office/entry-batches")
+@request("ticketing POST /door/box-office/void-decisions")
+async def _till_request(scene: Scene, route_case: RouteCase) -> Call:
+    """Build a request whose device token replaces the caller's token."""
+    office, till = await _till(scene)
+    bodies: dict[str, dict[str, Any]] = {
+        "sync": {"shiftId": till.shift_id, "unsentEntries": 1},
+        "entries": till.sale(1),
+        "entry-batches": {"entries": [till.sale(1)], "deviceTime": int(time.time() * 1000)},
+    }
+    body = bodies.get(route_case.path.rpartition("/")[2])
+    if body is None:
+        body = {"voidId": await till.void(await till.sell(1)), "isApproved": True}
+        body["decidedBy"] = "Lea"
+        till = await office.device("lead")
+    return Call(route_case.path, {"json": body}, headers=till.headers)
 
 
 async def _ticket_id(scene: Scene, route_case: RouteCase) -> str:

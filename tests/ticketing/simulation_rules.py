@@ -181,6 +181,7 @@ class Rules:
             Holding(listing, order, ticket)
             for order in rows["orders"]
             if now < (listing := listings[order["eventId"]]).closes_at
+            if "doorSale" not in order  # These guests are inside, and have no code.
             for ticket in order["tickets"]
         ]
         with rule(STOCK):
@@ -244,7 +245,7 @@ class Rules:
             for user_id in (payload.get("userId"), payload.get("creatorId")):
                 notices.add((row["routingKey"], subject, user_id))
         for order in changed:
-            if "guest" not in order:  # The guest list has names, but no addresses.
+            if "guest" not in order and "channel" not in order:  # The others have no addresses.
                 seller = listings[order["eventId"]].seller
                 for routing_keys, user_id in self._losses(order, seller):
                     expected = {_notice(key, order, user_id) for key in routing_keys}

@@ -1,6 +1,7 @@
 """Sets tickets aside for the devices that may have to sell offline (ADR 132)."""
 
 import asyncio
+import uuid
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -97,9 +98,10 @@ class DeviceAllotments:
         if ticket_type is None:
             await self._release(device_id, type_id)
             return
+        # Concurrent syncs create no second allotment, because each changes the type's stock.
         stored = await self._get(device_id, type_id)
         allotment = stored or Allotment(
-            id=f"allotment_{device_id}_{type_id}",
+            id=f"allotment_{uuid.uuid4()}",
             event_id=ticket_type.event_id,
             type_id=type_id,
             kind="guest-list",
@@ -108,6 +110,8 @@ class DeviceAllotments:
             remaining=0,
         )
         remaining = prices.allotment_size(ticket_type, allotment.remaining)
+        if remaining == allotment.remaining:
+            return
         size = allotment.size + remaining - allotment.remaining
         await self.stock.save_allotments(
             (stored, replace(allotment, size=size, remaining=remaining))

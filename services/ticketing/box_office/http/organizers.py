@@ -110,7 +110,8 @@ class BoxOfficeController(Controller):
     @post(
         "/shifts/{shift_id:str}/count",
         status_code=200,
-        opt=MANAGE_DOOR,
+        # The response shows the shift's sales.
+        opt={**team_permission(Permission.MANAGE_DOOR, Permission.READ_SALES), **ALLOWS_SUSPENDED},
         responses=documented(404, codes={409: ["shift-closed"]}),
         summary="Close a shift",
         operation_id="closeShift",

@@ -304,6 +304,8 @@ class TicketTypeUseCases:
         currency = await self._currency(before, terms, others)
         if before.phases and terms.phases is UNSET and currency != before.currency:
             raise InvalidError(f"phases: expected their prices in {currency}", field="phases")
+        if before.door_terms and currency != before.currency:
+            raise InvalidError("currency: remove the door prices first", field="currency")
         minimum = 0 if self.provider is None else self.provider.min_charge(currency)
         fields: dict[str, Any] = {
             "description": terms.description

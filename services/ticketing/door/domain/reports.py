@@ -35,15 +35,21 @@ class GateCount(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class Headcount(msgspec.Struct, frozen=True, kw_only=True):
-    """The totals of an event's scan log. `arrivals` has the start and count of each interval."""
+    """The totals of an event's scan log. `arrivals` has the start and count of each interval.
+
+    Args:
+        sale_entries: the entries of box office guests, who have no code and leave as walk-ins.
+    """
 
     gates: Sequence[GateCount]
     arrivals: Sequence[tuple[datetime, int]]
     conflicts: int
+    sale_entries: int = 0
 
     @property
     def inside(self) -> int:
         """The number of people in the venue."""
         # Release 0.2.0 stored any number of departing walk-ins.
-        walk_ins = max(sum(gate.walk_ins for gate in self.gates), 0)
-        return max(sum(gate.entries - gate.exits for gate in self.gates), 0) + walk_ins
+        walk_ins = max(sum(gate.walk_ins for gate in self.gates), -self.sale_entries)
+        with_ticket = max(sum(gate.entries - gate.exits for gate in self.gates), 0)
+        return max(with_ticket + walk_ins, 0)

@@ -120,11 +120,13 @@ class MongoScanQueries:
         gates: dict[str | None, Counter[str]] = {}
         arrivals: Counter[datetime] = Counter()
         conflicts = 0
+        sale_entries = 0
         for row in await self._totals_by_gate_and_interval(event_id):
             counts = {name: row[name] for name in COUNTS}
             gates.setdefault(row["_id"].get("gateId"), Counter()).update(counts)
             arrivals[row["_id"]["interval"]] += row["arrivals"]
             conflicts += row["conflicts"]
+            sale_entries += row["saleEntries"]
         return Headcount(
             gates=[
                 msgspec.convert({"gateId": gate_id, **counts}, GateCount)
@@ -132,6 +134,7 @@ class MongoScanQueries:
             ],
             arrivals=sorted((+arrivals).items()),
             conflicts=conflicts,
+            sale_entries=sale_entries,
         )
 
     async def _totals_by_gate_and_interval(self, event_id: str) -> list[Document]:
@@ -140,6 +143,7 @@ class MongoScanQueries:
             "_id": {"gateId": "$gateId", "interval": _interval("$at")},
             **{name: {"$sum": f"$effect.{name}"} for name in COUNTS},
             "arrivals": {"$sum": arrivals},
+            "saleEntries": {"$sum": {"$cond": ["$isSale", "$effect.entries", 0]}},
             "conflicts": {"$sum": {"$cond": ["$effect.conflict", 1, 0]}},
         }
         stages: list[Document] = [{"$match": {"eventId": event_id}}, {"$group": group}]
