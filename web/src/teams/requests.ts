@@ -13,7 +13,7 @@ const TEAM_PATHS = [
   /^events\/series\/[^/]+\/(schedule|nights|decisions)$/,
   /^events\/series\/[^/]+$/,
   /^events\/organizations\/[^/]+\/leftovers\b/,
-  /^ticketing\/(admission$|receipts\/|ticket-types\/(?!values$)[^/]+$)/,
+  /^ticketing\/(admission$|receipts\/|table-zones\/|ticket-types\/(?!values$)[^/]+$)/,
   /^ticketing\/events\/(?![^/]+\/(guest-messages|consent-requests|sale-alert)$)/,
   /^ticketing\/organizations\/[^/]+\/(?!verification$)/,
   /^ticketing\/orders\/[^/]+(\/(cancellation|refund|refund\/retry|resend))?$/,

@@ -12,6 +12,7 @@ import {
 import { currentCart, matchingCart } from "@/ticketing/buying/cart";
 import { currentHold, resumesHold, type Item } from "@/ticketing/buying/purchase";
 import { includesFee, MAX_TICKETS } from "@/ticketing/offers";
+import { isTable } from "@/ticketing/tables/party";
 import type { TicketType } from "@/ticketing/types";
 import { userId } from "@/users/session";
 
@@ -63,6 +64,8 @@ export function useQuote(
     return Number(sum.toFixed(3));
   });
   const hasFee = computed(() => lines.value.some(({ type }) => includesFee(type)));
+  /** The listed price of a table is exact, so its fee needs no quote. */
+  const hasTableFee = computed(() => isTable(items()) && types().some(({ fee }) => fee));
   const hasVat = computed(() => lines.value.some(({ type }) => type.price && type.vatRate));
   const spansPhases = computed(() =>
     lines.value.some(({ type, count }) => count > (type.leftAtPrice ?? Infinity)),
@@ -156,7 +159,9 @@ export function useQuote(
     total,
     reserved,
     hasFee: computed(
-      () => (hasFee.value && !reserved.value) || Boolean(quote.value?.bookingFee?.amount),
+      () =>
+        ((hasFee.value || hasTableFee.value) && !reserved.value) ||
+        Boolean(quote.value?.bookingFee?.amount),
     ),
     /** Whether the quote's prices can differ from the listed ones. */
     needsLines: computed(

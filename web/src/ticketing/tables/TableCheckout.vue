@@ -41,7 +41,7 @@ const rows = computed(() => {
     { label: rate.name, amount: rate.price, isShown: true },
     { label: extrasLabel, amount: extras * rate.extraGuestPrice },
     { label: t("tables.depositNow"), amount: rate.deposit },
-    { label: t("prices.bookingFee"), amount: rate.bookingFee },
+    { label: t("tables.bookingFee"), amount: rate.bookingFee },
     { label: t("tables.balanceDue"), amount: price - rate.deposit, isShown: true },
     { label: t("tables.minimumSpend"), amount: rate.minimumSpend },
   ].filter(({ amount, isShown }) => amount || isShown);

@@ -59,7 +59,7 @@ export function partyType(eventId: string, { zone, rate, size }: Party): TicketT
     basePrice: price,
     lastPrice: price,
     lastTotalPrice: price,
-    fee: 0,
+    fee: rate.bookingFee / size,
     passesFee: false,
     vatRate: 0,
     phases: [],
