@@ -28,6 +28,7 @@ function describe({ attendeeName, type, isCheckedIn }: BarredTicket): string {
 
 <style scoped>
 li {
+  display: block;
   padding-block: 0.75rem;
   border-block-start: 1px solid var(--line);
   overflow-wrap: anywhere;

@@ -96,6 +96,11 @@ function error(field: Field): string {
   overflow-wrap: anywhere;
 }
 
+/* A missing answer gets the focus, and its label must not scroll under the header. */
+.questions :is(input, select) {
+  scroll-margin-block-start: 5rem;
+}
+
 legend {
   margin-block-end: var(--gap-small);
 }
