@@ -21,7 +21,7 @@ const ORGANIZER_CODE =
 // The sign-in forms and the tickets, with their QR code library, load with the pages that show them.
 const BUYER_CODE = /\/src\/(users\/sign-in\/|ticketing\/(tickets\/|orders\/ownOrder))/;
 // Only door devices need the scanner and its IndexedDB library.
-const DOOR_CODE = /\/src\/ticketing\/(scanner|check-in)\//;
+const DOOR_CODE = /\/src\/ticketing\/(scanner|check-in|box-office)\//;
 const ADMIN_CODE = /\/src\/admin\//;
 const COMPRESSED = /\.(m?js|css|svg|webmanifest)$/;
 

@@ -56,6 +56,7 @@ export function markDoorDevice(): void {
 async function wipeExpiredDoorData(): Promise<void> {
   const { wipeExpiredData } = await import("@/ticketing/scanner/device");
   await wipeExpiredData();
+  await (await import("@/ticketing/box-office/sync")).wipeExpiredTills();
 }
 
 /** Returns `undefined` in in-app browsers, and in sandboxed frames, where the property throws. */

@@ -2,10 +2,15 @@
 import { onScopeDispose, type Ref } from "vue";
 import { isGlobalKeyPress } from "@/site/shortcuts";
 
+/** Returns whether a key press may be a character of a code, typed outside any field. */
+export function isWedgeKey(event: KeyboardEvent): boolean {
+  return /^\S$/.test(event.key) && isGlobalKeyPress(event);
+}
+
 /** Focuses `field` on any key press, so that barcode scanner input never triggers shortcuts. */
 export function useKeyboardWedge(field: Readonly<Ref<HTMLElement | null>>): void {
   function redirectKeysToField(event: KeyboardEvent): void {
-    if (!/^\S$/.test(event.key) || !isGlobalKeyPress(event)) return;
+    if (!isWedgeKey(event)) return;
     event.stopPropagation();
     field.value?.focus({ preventScroll: true });
   }

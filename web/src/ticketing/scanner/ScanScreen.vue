@@ -27,7 +27,7 @@ type Dialog =
   | { kind: "order"; tickets: Ticket[]; text?: string }
   | { kind: "override"; request: ScanRequest };
 
-const { device } = defineProps<{ device: Device }>();
+const { device } = defineProps<{ device: Device; isPaused: boolean }>();
 const emit = defineEmits<{ scanned: []; queued: [] }>();
 
 const hasCamera = "mediaDevices" in navigator;
@@ -98,7 +98,7 @@ useKeyboardWedge(useTemplateRef("field"));
     <BarredNotice v-if="device.barredTickets" :tickets="device.barredTickets" />
     <div class="view">
       <CameraScanner
-        v-if="isCameraOn"
+        v-if="isCameraOn && !isPaused"
         :is-torch-on="isTorchOn"
         @read="read"
         @started="hasTorch = $event"
@@ -194,6 +194,7 @@ useKeyboardWedge(useTemplateRef("field"));
         :outcome
         @redeem="redeemAddOn(outcome.request, $event)"
       />
+      <slot :outcome :close />
       <button v-if="canShowOrder" type="button" class="button" @click="showOrder">
         {{ t("scanner.showOrder", { count: outcome?.orderSize ?? 0 }) }}
       </button>

@@ -5,16 +5,19 @@ import { useRoute, useRouter } from "vue-router";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import { markDoorDevice, registerWorker } from "@/site/offline";
+import TillStatus from "@/ticketing/box-office/TillStatus.vue";
+import { useTill } from "@/ticketing/box-office/useTill";
+import DoorScreen from "@/ticketing/scanner/DoorScreen.vue";
 import { enableSound } from "@/ticketing/scanner/feedback";
 import PairingForm from "@/ticketing/scanner/PairingForm.vue";
 import ScannerStatus from "@/ticketing/scanner/ScannerStatus.vue";
-import ScanScreen from "@/ticketing/scanner/ScanScreen.vue";
 import { useScanner } from "@/ticketing/scanner/useScanner";
 import { useWakeLock } from "@/ticketing/wakeLock";
 
 const route = useRoute();
 const router = useRouter();
 const { state, connection, refresh, syncNow } = useScanner();
+const { snapshot, onChange: afterTillChange } = useTill(() => state.value);
 const linkCode = ref("");
 const isPairingAgain = ref(false);
 const isAppCached = ref(false);
@@ -62,7 +65,9 @@ useWakeLock(() => isActive.value);
   <div class="scanner night" @click.capture="enableSound" @keydown.enter.capture="enableSound">
     <div class="column" :aria-busy="state === undefined">
       <PageTitle :title="t('scanner.title')" :unseen="!isPairing" />
-      <ScannerStatus v-if="state" :state :connection :is-app-cached="isAppCached" />
+      <ScannerStatus v-if="state" :state :connection :is-app-cached="isAppCached">
+        <TillStatus v-if="snapshot" :snapshot />
+      </ScannerStatus>
       <p v-if="connection === 'storage-error'" class="notice bad" role="alert">
         {{ t("scanner.storageFull") }}
       </p>
@@ -75,9 +80,11 @@ useWakeLock(() => isActive.value);
           @paired="onPaired"
           @cancel="closePairing"
         />
-        <ScanScreen
+        <DoorScreen
           v-else-if="state?.status === 'ready'"
-          :device="state.device"
+          :scanner="state"
+          :snapshot
+          :after-till-change
           @scanned="refresh"
           @queued="syncNow"
         />

@@ -44,6 +44,7 @@ const clockErrorMinutes = computed(() =>
       <span :class="['chip', { warn: state.unsentScans }]">
         {{ t("scanner.unsent", { count: state.unsentScans }) }}
       </span>
+      <slot />
     </p>
     <template v-if="state.status === 'ready' || state.status === 'downloading'">
       <p v-if="!isAppCached" class="notice small">{{ t("scanner.notCached") }}</p>

@@ -55,7 +55,12 @@ export function requestOrder(token: string, code: string) {
   return post<{ tickets: Ticket[] }>("order-lookup", token, { code }, signal);
 }
 
-async function post<T>(route: string, token: string, json: object, signal?: AbortSignal) {
+/** Replaces half of a surrogate pair, for which the server would reject a whole batch. */
+export function wellFormed<Text extends string | null | undefined>(text: Text): Text {
+  return text?.replace(/\p{Surrogate}/gu, "\uFFFD") as Text;
+}
+
+export async function post<T>(route: string, token: string, json: object, signal?: AbortSignal) {
   if (performance.now() < (retryAt.get(route) ?? 0)) throw new ApiError(429, "retry later");
   const request = new Request(new URL(`/api/ticketing/door/${route}`, location.origin), {
     method: "POST",

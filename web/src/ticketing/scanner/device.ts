@@ -51,11 +51,12 @@ export async function pair(code: string): Promise<void> {
   await withLock("sync", () => withLock("scan", () => write(save)));
 }
 
-/** Returns all scans of an event to the upload queue. */
+/** Returns all scans of an event to the upload queue. The box office follows at its next sync. */
 export async function queueAgain(transaction: Transaction, eventId: string): Promise<void> {
   const store = transaction.objectStore("scans");
   const scans = (await store.getAll()).filter((scan) => scan.eventId === eventId);
   await Promise.all(scans.map((scan) => store.put({ ...scan, stage: "queued" })));
+  await updateDevice(transaction, () => ({ uploadRound: crypto.randomUUID() }));
 }
 
 /** Stops the device if `error` says that the server no longer accepts it. Returns whether it did. */

@@ -94,11 +94,19 @@ export interface EventSummary {
 }
 
 export interface Config {
-  device: { id: string; name: string; kind: "scanner" | "lead"; gateId: string; expiresAt: number };
+  device: {
+    id: string;
+    name: string;
+    kind: "scanner" | "lead";
+    gateId: string;
+    expiresAt: number;
+    canSell?: boolean;
+  };
   event: EventSummary & { id: string };
   rules: Rules;
   ticketTypes: { id: string; name: string }[];
   addOns?: { id: string; name: string }[];
+  hasDoorPrices?: boolean;
   keys: { kid: string; x: string }[];
   serverTime: number;
 }

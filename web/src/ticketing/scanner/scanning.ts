@@ -6,7 +6,7 @@
  * upload queue, with the ID that the server may have seen.
  */
 import { parseShortCode, parseTicketCode } from "@/ticketing/check-in/ticketCode";
-import { requestVerdict } from "@/ticketing/scanner/api";
+import { requestVerdict, wellFormed } from "@/ticketing/scanner/api";
 import { readClock } from "@/ticketing/scanner/clock";
 import { statusOf, stopIfRejected } from "@/ticketing/scanner/device";
 import { findByOutsideCode, sendableOutsideCode } from "@/ticketing/scanner/outsideCode";
@@ -72,9 +72,8 @@ export function scanTicket(request: ScanRequest): Promise<Outcome> {
       // An unreadable text is not stored, because any QR code can pass the camera.
       code: outsideCode ?? shortCode ?? code?.text ?? code?.ticketId.slice(0, 100),
       ticketId: request.ticket?.id,
-      // The server rejects a whole batch that contains half of a surrogate pair.
-      overrideReason: request.overrideReason?.replace(/\p{Surrogate}/gu, "\uFFFD"),
-      overrideBy: request.overrideBy?.replace(/\p{Surrogate}/gu, "\uFFFD"),
+      overrideReason: wellFormed(request.overrideReason),
+      overrideBy: wellFormed(request.overrideBy),
       verdict,
     };
     const scan = await write((transaction) =>

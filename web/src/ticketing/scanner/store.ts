@@ -3,7 +3,13 @@
  *
  * Only the `tickets` store and `Device.barredTickets` contain names.
  */
-import { openDB, type DBSchema, type IDBPDatabase, type IDBPTransaction } from "idb";
+import {
+  openDB,
+  type DBSchema,
+  type IDBPDatabase,
+  type IDBPTransaction,
+  type StoreNames,
+} from "idb";
 import { enqueue } from "@/api/queue";
 import type { Clock } from "@/ticketing/scanner/clock";
 import type {
@@ -25,6 +31,8 @@ export interface Device {
   syncedAt?: number;
   barredTickets?: BarredTicket[];
   clock: Clock;
+  /** Changes whenever the server needs all uploads again: after a pairing or a restore. */
+  uploadRound?: string;
   lastSequence: number;
   walkIns: number;
 }
@@ -51,24 +59,58 @@ export type Transaction = IDBPTransaction<Schema, typeof STORES, "readwrite">;
 /** A failed write, usually because the storage is full. Nothing of the write was stored. */
 export class StorageError extends Error {}
 
-let connection: Promise<IDBPDatabase<Schema>> | undefined;
+export const { database, write } = openDatabase<Schema, typeof STORES>("door", STORES, (db) => {
+  db.createObjectStore("device");
+  db.createObjectStore("tickets", { keyPath: "id" }).createIndex("group", "group");
+  const scans = db.createObjectStore("scans", { keyPath: "input.sequence" });
+  scans.createIndex("stage", "stage");
+  scans.createIndex("ticketId", "ticketId");
+});
 
-export function database(): Promise<IDBPDatabase<Schema>> {
-  connection ??= openDB<Schema>("door", 1, {
-    upgrade(db) {
-      db.createObjectStore("device");
-      db.createObjectStore("tickets", { keyPath: "id" }).createIndex("group", "group");
-      const scans = db.createObjectStore("scans", { keyPath: "input.sequence" });
-      scans.createIndex("stage", "stage");
-      scans.createIndex("ticketId", "ticketId");
-    },
-    // Safari closes the connections of pages in the background.
-    terminated: () => (connection = undefined),
-  }).catch((cause) => {
-    connection = undefined;
-    throw new StorageError("the database cannot be opened", { cause });
-  });
-  return connection;
+/** Returns the functions that read and write a database. `create` adds its stores at first use. */
+export function openDatabase<Types extends DBSchema, Stores extends readonly StoreNames<Types>[]>(
+  name: string,
+  stores: Stores,
+  create: (db: IDBPDatabase<Types>) => void,
+) {
+  type Writing = IDBPTransaction<Types, Stores, "readwrite">;
+  let connection: Promise<IDBPDatabase<Types>> | undefined;
+
+  function database(): Promise<IDBPDatabase<Types>> {
+    connection ??= openDB<Types>(name, 1, {
+      upgrade: create,
+      // Safari closes the connections of pages in the background.
+      terminated: () => (connection = undefined),
+    }).catch((cause) => {
+      connection = undefined;
+      throw new StorageError("the database cannot be opened", { cause });
+    });
+    return connection;
+  }
+
+  /**
+   * Runs `change` in one transaction, and resolves when the transaction is on disk.
+   * @throws {StorageError} if the transaction fails.
+   */
+  async function write<T>(change: (transaction: Writing) => Promise<T>): Promise<T> {
+    let transaction: Writing | undefined;
+    try {
+      transaction = (await database()).transaction(stores, "readwrite", { durability: "strict" });
+      // The rejection of `done` needs a handler even if `change` throws synchronously.
+      const changed = Promise.resolve(transaction).then(change);
+      const [result] = await Promise.all([changed, transaction.done]);
+      return result;
+    } catch (cause) {
+      try {
+        transaction?.abort();
+      } catch {
+        // The browser has already aborted the transaction.
+      }
+      throw new StorageError("the write failed", { cause });
+    }
+  }
+
+  return { database, write };
 }
 
 export async function readDevice(): Promise<Device | undefined> {
@@ -77,26 +119,6 @@ export async function readDevice(): Promise<Device | undefined> {
 
 export function tokenOf({ pairings, config }: Device): string {
   return pairings[config.event.id]?.token ?? "";
-}
-
-/**
- * Runs `change` in one transaction, and resolves when the transaction is on disk.
- * @throws {StorageError} if the transaction fails.
- */
-export async function write<T>(change: (transaction: Transaction) => Promise<T>): Promise<T> {
-  let transaction: Transaction | undefined;
-  try {
-    transaction = (await database()).transaction(STORES, "readwrite", { durability: "strict" });
-    const [result] = await Promise.all([change(transaction), transaction.done]);
-    return result;
-  } catch (cause) {
-    try {
-      transaction?.abort();
-    } catch {
-      // The browser has already aborted the transaction.
-    }
-    throw new StorageError("the write failed", { cause });
-  }
 }
 
 /** Merges the result of `change` into the stored device, and returns the new device. */
@@ -112,8 +134,15 @@ export async function updateDevice(
   return updated;
 }
 
-/** Runs `task` while no other tab runs one under the same lock. Take `sync` before `scan`. */
-export async function withLock<T>(lock: "sync" | "scan", task: () => Promise<T>): Promise<T> {
+/**
+ * Runs `task` while no other tab runs one under the same lock.
+ *
+ * Take `sync` before `scan`, and the box office's `entry-sync` before `entry`.
+ */
+export async function withLock<T>(
+  lock: "sync" | "scan" | "entry-sync" | "entry",
+  task: () => Promise<T>,
+): Promise<T> {
   const name = `door-${lock}`;
   return globalThis.navigator?.locks ? navigator.locks.request(name, task) : enqueue(name, task);
 }

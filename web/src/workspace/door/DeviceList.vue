@@ -39,6 +39,7 @@ function describe(device: Device): string {
   const { lastSeenAt, unsentScans } = device;
   const parts = [
     t(`door.kind.${device.kind}`),
+    device.canSell && t("till.title"),
     rules.gates.find(({ id }) => id === device.gateId)?.name,
     lastSeenAt && t("door.lastSeen", { time: formatVenueTime(lastSeenAt, timeZone) }),
     unsentScans && t("door.unsent", { count: unsentScans }),
@@ -85,6 +86,7 @@ function describe(device: Device): string {
         :time-zone="timeZone"
         :rules="rules"
         :devices="data.devices"
+        :is-creator="isCreator"
         @paired="isPairing = false"
       />
     </ModalDialog>

@@ -16,6 +16,7 @@ const { eventId, timeZone, rules, devices } = defineProps<{
   timeZone: string;
   rules: DoorRules;
   devices: Device[];
+  isCreator: boolean;
 }>();
 const emit = defineEmits<{ paired: [] }>();
 
@@ -25,6 +26,7 @@ const draft = reactive({
   name: "",
   kind: "scanner" as Device["kind"],
   gateId: rules.gates[0]?.id ?? "",
+  canSell: false,
 });
 const {
   mutate,
@@ -36,7 +38,8 @@ const {
     body(
       ticketing.POST("/events/{event_id}/door/devices", {
         params: eventParams(eventId),
-        body: draft,
+        // A server of the previous release rejects the field.
+        body: { ...draft, canSell: draft.canSell || undefined },
       }),
     ),
   onSettled: useRefresh(),
@@ -75,6 +78,13 @@ watch(status, () => {
         </option>
       </select>
     </FormField>
+    <div v-if="isCreator" class="stack small">
+      <label class="row small strong">
+        <input v-model="draft.canSell" type="checkbox" aria-describedby="can-sell-hint" />
+        {{ t("boxOffice.canSell") }}
+      </label>
+      <p id="can-sell-hint" class="quiet small">{{ t("boxOffice.canSellHint") }}</p>
+    </div>
     <p v-if="error" class="notice bad" role="alert">{{ errorText(error) }}</p>
     <p>
       <button class="button main" :aria-disabled="isLoading">{{ t("door.showCode") }}</button>

@@ -5,6 +5,7 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { can } from "@/teams/acting";
 import BarredPeople from "@/workspace/barred/BarredPeople.vue";
+import BoxOffice from "@/workspace/box-office/BoxOffice.vue";
 import DeviceList from "@/workspace/door/DeviceList.vue";
 import GuestHosts from "@/workspace/door/GuestHosts.vue";
 import GuestList from "@/workspace/door/GuestList.vue";
@@ -25,6 +26,7 @@ const TABS = [
   "complimentary-tickets",
   "tables",
   "outside-tickets",
+  "box-office",
   "devices",
   "overrides",
   "barred",
@@ -36,7 +38,7 @@ const requestedTab = useQueryParameter("tab");
 const scope = computed(() => ({ eventId: event.eventId, timeZone: event.timeZone ?? "UTC" }));
 // Guests use the ticket stock and the rules can end the sale, so both belong to the creator.
 function isAllowed(name: (typeof TABS)[number]): boolean {
-  if (name === "tables") return event.isCreator;
+  if (name === "tables" || name === "box-office") return event.isCreator;
   if (name === "complimentary-tickets" || name === "outside-tickets")
     return event.isCreator && can("edit-events");
   return (name !== "guests" && name !== "rules") || event.isCreator;
@@ -70,6 +72,7 @@ const tab = computed(() => tabs.value.find((name) => name === requestedTab.value
     :is-creator="event.isCreator"
   />
   <OutsideTickets v-else-if="tab === 'outside-tickets'" v-bind="scope" />
+  <BoxOffice v-else-if="tab === 'box-office'" v-bind="scope" :starts-at="event.date" />
   <OverrideList v-else-if="tab === 'overrides'" v-bind="scope" />
   <QueryResult v-else v-slot="{ data }" :query="rules">
     <LiveView v-if="tab === 'live'" v-bind="scope" :rules="data" />

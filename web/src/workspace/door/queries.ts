@@ -25,7 +25,7 @@ function fetchLive(eventId: string) {
 }
 
 /** Refetches a query every five seconds while the page is visible. */
-function usePolling(key: EntryKey): void {
+export function usePolling(key: EntryKey): void {
   const cache = useQueryCache();
   const timer = setInterval(() => {
     // Invalidation cancels a pending fetch, so a slow fetch would never finish.
