@@ -43,7 +43,8 @@ export function useScans(config: () => Config, onChange: () => void) {
     history.value = [result, ...history.value].slice(0, HISTORY_LENGTH);
     signal(result.tone);
     announce([result.title, result.subject, result.reason].filter(Boolean).join(". "));
-    const hasActions = (outcome?.orderSize ?? 1) > 1 || outcome?.ticket?.addOns;
+    const { orderSize = 1, ticket } = outcome ?? {};
+    const hasActions = orderSize > 1 || ticket?.addOns || ticket?.table?.balanceDue.amount;
     if (result.tone === "good" && !hasActions) closeTimer = setTimeout(close, ACCEPTED_DISPLAY_MS);
   }
 
