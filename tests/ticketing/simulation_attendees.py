@@ -64,7 +64,9 @@ class Attendees:
         holdings = [
             item
             for item in self.rules.holdings
-            if item.is_valid and item.listing in on_sale and item.order["payment"].get("received")
+            if item.is_valid
+            and item.listing in on_sale
+            and item.order.get("payment", {}).get("received")
         ]
         if not holdings:
             raise ConflictError("no suitable ticket")
