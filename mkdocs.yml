@@ -70,6 +70,7 @@ nav:
           - guides/send-a-campaign.md
           - guides/sales-by-source.md
           - guides/run-the-door.md
+          - guides/import.md
           - guides/barred-list.md
           - guides/box-office.md
           - guides/get-paid.md
@@ -142,6 +143,7 @@ nav:
           - lifecycle/guest-checkout.md
           - lifecycle/guest-list.md
           - lifecycle/order-management.md
+          - lifecycle/outside-tickets.md
           - lifecycle/payouts.md
           - lifecycle/promo-codes.md
           - lifecycle/promoters.md
