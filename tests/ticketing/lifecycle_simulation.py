@@ -18,6 +18,7 @@ from ticketing.money_simulation import POLICY, SELLERS, SETTINGS, Listing, Sale
 from ticketing.selling_simulation import PHASE_QUANTITY, SellingSimulation
 from ticketing.simulation_attendees import Attendees
 from ticketing.simulation_door import Entrance, Scanner
+from ticketing.simulation_imports import import_tickets
 from ticketing.simulation_rules import ENTRY, REFUND_RIGHT, Holding, Rules, Visit, rule
 from ticketing.simulation_tables import Tables
 from ticketing.stock_audit import check_stock
@@ -44,6 +45,7 @@ WEIGHTS = {
     "undo_check_in": 1,
     "change_price": 2,
     "resell_after_price_cut": 1,
+    "import_tickets": 2,
     "switch_resale": 1,
     "book_table": 2,
     "miss_cut_off": 1,
@@ -155,6 +157,9 @@ class LifecycleSimulation(SellingSimulation):
         listing.start = start
         await self._announce(listing)
         return True
+
+    async def import_tickets(self) -> bool:
+        return await import_tickets(self)
 
     async def move_event(self) -> bool:
         start = self._in_hours(self.random.randint(6, 48))

@@ -52,6 +52,7 @@ from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCa
 from services.ticketing.guest_checkout.application.secrets import GuestSecrets
 from services.ticketing.guest_checkout.storage import MongoGuestBuyerOrders
 from services.ticketing.guest_list import wiring as guest_list_wiring
+from services.ticketing.outside_tickets import wiring as outside_wiring
 from services.ticketing.payments.gateways import stripe as stripe_gateway
 from services.ticketing.payments.gateways.stripe import StripePayments
 from services.ticketing.promoters.storage import MongoPromoters
@@ -221,6 +222,7 @@ class Pod(UseCases):
         )
         guest_list = guest_list_wiring.build(core, order_writer=self.order_writer, senders=Mock())
         self.guests = guest_list.use_cases
+        self.outside_tickets = outside_wiring.build(core, order_writer=self.order_writer).use_cases
         revoked_links = revocations.Revocations(database, "guest order link")
         guest_secrets = GuestSecrets(lambda: "guest key")
         addresses = GuestAddresses(
