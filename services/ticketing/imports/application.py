@@ -178,7 +178,7 @@ class Importer:
         for row, result in zip(sheet.rows, results, strict=True):
             if isinstance(result, RefusedError) and not upload.skips_invalid:
                 message = f"text: row {row.number}: {result.message}"
-                raise InvalidError(message, code="invalid-rows", field="text")
+                raise InvalidError(message, code=result.code, field="text")
         results = await _results(values, target, is_dry_run=False)
         for result in results:
             outcome = "invalid" if isinstance(result, RefusedError) else result

@@ -87,7 +87,7 @@ class Planner:
         outside = stored.outside or OutsideTicket(source="")
         if outside.code != row.code or not is_same_name(outside.source, self.source):
             message = f"code: belongs to another ticket, which was imported from {outside.source}"
-            raise ConflictError(message, code="code-taken", field="code")
+            raise ConflictError(message, code="outside-code-taken", field="code")
         ticket = stored.tickets[0]
         if not row.is_valid:
             if not ticket.used_at:

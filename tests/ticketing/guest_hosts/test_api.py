@@ -72,7 +72,7 @@ async def test_pasted_list_adds_once_and_updates_the_second_time(
     forecast = await night.import_guests(text, isDryRun=True)
     assert errors(forecast) == {5: "allowance-used", 6: "unknown-host", 7: "sold-out"}
     assert ((await night.import_guests(text))["code"], await night.available()) == (
-        "invalid-rows",
+        "allowance-used",
         2,
     )
     result = await night.import_guests(text, skipsInvalid=True)

@@ -70,7 +70,7 @@ def test_workbook_is_rejected() -> None:
 @pytest.mark.parametrize(
     ("row", "error"),
     [
-        ("tk-1;Bob;;;", "duplicate"),
+        ("tk-1;Bob;;;", "duplicate-row"),
         ("1,23457E+11;Bob;;;", "code-rounded"),
         (";Bob;;;", "code"),
         ("TÜ-2;Bob;;;", "code"),
@@ -89,7 +89,7 @@ def test_invalid_ticket_row_does_not_hide_the_others(row: str, error: str) -> No
 
 def test_code_with_a_valid_and_a_refunded_row_is_cancelled() -> None:
     first, second = tickets("Code,Status\nTK-1,paid\nTK-1,Remboursé")
-    assert (first.is_valid, second) == (False, "duplicate")
+    assert (first.is_valid, second) == (False, "duplicate-row")
 
 
 def test_unknown_titles_need_a_mapping() -> None:
@@ -125,7 +125,7 @@ def test_pasted_names_keep_commas_and_can_end_with_plus_ones() -> None:
         ("Rossi, Anna", None),
         ("Guest", None),
         ("Leo", 2),
-        "duplicate",
+        "duplicate-row",
         "plusOnes",
     ]
 

@@ -135,9 +135,9 @@ async def test_second_import_updates_cancels_and_keeps_check_ins(night: Night) -
     assert verdicts == ["used", "accepted", "cancelled", "accepted"]
     text = header + "TK-1;;VIP;\nTK-4;;VIP;\ntk-5;;;"
     forecast = await night.import_tickets(text, isDryRun=True)
-    assert errors(forecast) == {2: "type-fixed", 3: "sold-out", 4: "code-taken"}
+    assert errors(forecast) == {2: "type-fixed", 3: "sold-out", 4: "outside-code-taken"}
     assert errors(await night.import_tickets("TK-4", source="Other", isDryRun=True)) == {
-        1: "code-taken"
+        1: "outside-code-taken"
     }
 
 
@@ -168,7 +168,7 @@ async def test_rows_beyond_the_capacity_of_the_event_import_nothing_unless_skipp
     text = "Code;Type\nTK-1;\nTK-2;VIP\nTK-3;\nTK-4;VIP"
 
     rejected = await night.import_tickets(text)
-    assert (rejected["code"], await night.stored()) == ("invalid-rows", "[]")
+    assert (rejected["code"], await night.stored()) == ("sold-out", "[]")
     assert "row 5" in rejected["detail"]
     result = await night.import_tickets(text, skipsInvalid=True)
     assert (result["added"], errors(result)) == (3, {5: "sold-out"})

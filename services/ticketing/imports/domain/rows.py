@@ -75,7 +75,7 @@ def convert(
                 raise InvalidError("has more cells than the header", code="too-many-cells")
             value = convert_row(row)
             if key and (first := numbers.setdefault(key(value), row.number)) != row.number:
-                raise InvalidError(f"repeats row {first}", code="duplicate")
+                raise InvalidError(f"repeats row {first}", code="duplicate-row")
             values.append(value)
         except RefusedError as error:
             values.append(error)

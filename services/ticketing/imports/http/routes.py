@@ -15,9 +15,20 @@ from services.ticketing.imports.http import schemas
 from services.ticketing.imports.http.schemas import MAX_BODY_BYTES, ImportView, import_view
 
 ImporterDependency = NamedDependency[Importer]
-FILE_ERRORS = ["not-csv", "import-size", "invalid-rows"]
+# An import that is rejected because of a row has the code of the first row with an error.
+FILE_ERRORS = ["not-csv", "import-size", "too-many-cells"]
+ROW_ERRORS = [
+    *("duplicate-row", "unknown-type", "type-fixed", "sold-out"),
+    *("code-rounded", "outside-code-taken", "unknown-status", "group-code"),
+    *("unknown-host", "allowance-used", "guests-arrived", "conflict"),
+]
 EVENT_RESPONSES = documented(
-    401, 403, 404, 429, 503, codes={400: FILE_ERRORS, 409: ["guests-closed", "sales-stopped"]}
+    401,
+    403,
+    404,
+    429,
+    503,
+    codes={400: [*FILE_ERRORS, *ROW_ERRORS], 409: ["guests-closed", "sales-stopped"]},
 )
 
 

@@ -131,7 +131,7 @@ class ImportErrorView(View, frozen=True, kw_only=True):
     """Why a row is not imported."""
 
     row: Annotated[int, about("Number of the row in the file, starting at 1.")]
-    code: Annotated[str, about("Stable code of the error, such as `duplicate` or `sold-out`.")]
+    code: Annotated[str, about("One of the operation's error codes for status 400.")]
     field: Annotated[str | None, about("The field that has the error, if it is only one.")] = None
     value: Annotated[str, about("The start of that field's cell, or else of the required cell.")]
     message: Annotated[str, about("Explanation in English. The wording can change.")]

@@ -107,7 +107,7 @@ export function failureText(kind: ImportKind, error: unknown): string {
     const row = /row (\d+)/.exec(error.message)?.[1];
     return row ? t("import.badRow", { row }) : t("import.notCsv");
   }
-  if (error.code === "invalid-rows") return t("import.changed");
+  if (error.status === 400 && error.field === "text") return t("import.changed");
   if (error.status === 409 && kind === "contacts") return t("audience.importFull");
   return error.status === 0 || error.status >= 500 ? t("import.interrupted") : errorText(error);
 }
