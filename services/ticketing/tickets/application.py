@@ -168,18 +168,17 @@ class TicketUseCases:
     async def _scannable(
         self, tickets: Sequence[tuple[Order, Ticket]]
     ) -> list[tuple[Order, Ticket]]:
-        """Return the valid tickets that are unused, or whose event allows re-entry."""
+        """Return the valid tickets that are unused, can re-enter or have an add-on left."""
         events = await self.events.get_many(list({order.event_id for order, _ in tickets}))
-        allows_reentry: dict[str, bool] = {}
+        rules: dict[str, EntryRules] = {}
         scannable = []
         for order, ticket in tickets:
             event = events.get(order.event_id, Event())
             if not is_valid(order, ticket, event):
                 continue
-            if ticket.status == "USED" and order.event_id not in allows_reentry:
-                rules = await self.entry_rules.for_event(order.event_id, event)
-                allows_reentry[order.event_id] = rules.allows_reentry(self.clock())
-            if ticket.status == "ACTIVE" or allows_reentry[order.event_id]:
+            if ticket.status == "USED" and order.event_id not in rules:
+                rules[order.event_id] = await self.entry_rules.for_event(order.event_id, event)
+            if ticket.status == "ACTIVE" or rules[order.event_id].needs_code(ticket, self.clock()):
                 scannable.append((order, ticket))
         return scannable
 

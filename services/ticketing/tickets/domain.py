@@ -23,7 +23,15 @@ class EntryRules(msgspec.Struct, frozen=True, kw_only=True):
 
     def allows_reentry(self, now: datetime) -> bool:
         """Return whether the door still scans the codes of used tickets."""
-        return self.reentry != "never" and (self.scans_end_at is None or now < self.scans_end_at)
+        return self.reentry != "never" and self._is_scanning(now)
+
+    def needs_code(self, used: Ticket, now: datetime) -> bool:
+        """Return whether a used ticket can still be scanned, to re-enter or to redeem an add-on."""
+        has_units = any(add_on.redeemed < add_on.quantity for add_on in used.add_ons)
+        return self.allows_reentry(now) or (has_units and self._is_scanning(now))
+
+    def _is_scanning(self, now: datetime) -> bool:
+        return self.scans_end_at is None or now < self.scans_end_at
 
 
 def is_valid(order: Order, ticket: Ticket, event: Event) -> bool:

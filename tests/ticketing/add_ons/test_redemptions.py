@@ -29,6 +29,16 @@ async def test_each_unit_is_redeemed_once_and_checks_no_one_in(backend: Backend)
     assert await first.scan(None, code=ticket["code"]) == "accepted"
 
 
+async def test_checked_in_ticket_shows_its_code_while_a_unit_is_left(backend: Backend) -> None:
+    bar = await Bar.open(backend)
+    ticket = await bar.held_ticket(1)
+    phone = await bar.phone()
+    assert await phone.scan(None, code=ticket["code"]) == "accepted"
+
+    assert await bar.redeem(phone, (await bar.ticket(ticket["id"]))["code"]) == "accepted"
+    assert "code" not in await bar.ticket(ticket["id"])
+
+
 async def test_scanner_gets_add_ons_without_the_id_of_an_unscanned_ticket(backend: Backend) -> None:
     bar = await Bar.open(backend)
     ticket = await bar.held_ticket(1)

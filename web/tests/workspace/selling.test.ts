@@ -131,7 +131,7 @@ it.each([
 it("shows a team member only the tabs that their permissions allow", () => {
   const finance = { permissions: ["read-sales", "read-orders"] } as Membership;
   expect(allowedTabs(finance)).toEqual(["promoters", "add-ons", "waiting-list"]);
-  expect(allowedTabs(null)).toHaveLength(6);
+  expect(allowedTabs(null)).toHaveLength(7);
 });
 
 it.each([

@@ -37,7 +37,7 @@ function note(addOn: AddOn): string {
   <section v-if="addOns.length && items.length" :aria-labelledby="titleId">
     <h3 :id="titleId">{{ t("addOns.title") }}</h3>
     <p class="quiet small">{{ t(items.length > 1 ? "addOns.hintSeveral" : "addOns.hint") }}</p>
-    <ul>
+    <ul class="add-ons">
       <li v-for="addOn in addOns" :key="addOn.id" class="row apart">
         <div class="text">
           <p class="strong">

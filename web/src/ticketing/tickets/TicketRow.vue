@@ -22,7 +22,7 @@ const { ticket, event } = defineProps<{ ticket: Ticket; event: Event | undefined
 const emit = defineEmits<{ show: [] }>();
 
 const isListed = computed(() => ticket.resaleStatus === "listed");
-// A used ticket keeps its code if re-entry is allowed.
+// A used ticket keeps its code if re-entry is allowed or an add-on is left.
 const isAvailable = computed(() => event?.status !== "CANCELLED" && isUnused(ticket, event?.date));
 const canChangeHolder = computed(() => {
   if (!event || event.isHidden || !(isAvailable.value || isListed.value)) return false;
@@ -61,7 +61,10 @@ const note = computed(() => {
   if (isListed.value) return t("resale.notValid");
   if (ticket.resaleStatus === "resold")
     return t(ticket.isReceived ? "resale.resoldForBuyer" : "resale.resoldNote");
-  if (ticket.code && ticket.status.value === "USED") return t("ticketing.reentryHint");
+  if (ticket.code && ticket.status.value === "USED") {
+    const hasAddOnLeft = ticket.addOns?.some(({ quantity, redeemed }) => redeemed < quantity);
+    return t(hasAddOnLeft ? "addOns.showTicket" : "ticketing.reentryHint");
+  }
   if (!transfer.value || !isAvailable.value) return "";
   return t("transfers.pending", { moment: formatDateTime(transfer.value.expiresAt) });
 });

@@ -106,8 +106,8 @@ function figures({ sold, capacity, redeemed, undone, revenue }: AddOnRow): [stri
       <section v-if="data.conflicts.length" class="stack small">
         <h2>{{ t("door.conflicts", { count: data.conflicts.length }) }}</h2>
         <p class="quiet">{{ t("addOns.conflictsHint") }}</p>
-        <ul>
-          <li v-for="conflict in data.conflicts" :key="conflict.id" class="conflict">
+        <ul class="conflicts">
+          <li v-for="conflict in data.conflicts" :key="conflict.id">
             <StatusBadge tone="bad">
               {{
                 conflict.kind === "duplicate"
@@ -157,7 +157,7 @@ dl {
   gap: var(--gap-small) var(--gap);
 }
 
-.conflict {
+.conflicts li {
   padding-block: 0.75rem;
   border-block-start: 1px solid var(--line);
 }
