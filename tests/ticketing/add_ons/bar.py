@@ -11,7 +11,13 @@ from in_process.backend import Backend
 from ticketing.door.harness import Phone, now
 from ticketing.live_sale import LiveSale
 
-DRINK = {"name": "Drink", "price": 6, "vatRate": 22, "capacity": 5, "maxPerTicket": 2}
+DRINK: dict[str, Any] = {
+    "name": "Drink",
+    "price": 6,
+    "vatRate": 22,
+    "capacity": 5,
+    "maxPerTicket": 2,
+}
 
 
 @dataclass

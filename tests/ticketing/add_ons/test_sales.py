@@ -69,7 +69,7 @@ async def test_add_on_without_a_ticket_of_its_event_is_rejected(backend: Backend
         ({"items": bar.items(3)}, 400),
     ]
     for body, status in bodies:
-        response = await backend.checkout(bar.buyer, "", **body)  # type: ignore[arg-type]
+        response = await backend.checkout(bar.buyer, "", **body)
         assert response.status_code == status, body
     assert await bar.figures() == (5, 0, 0, 0)
 
