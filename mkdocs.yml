@@ -73,6 +73,7 @@ nav:
           - guides/import.md
           - guides/barred-list.md
           - guides/box-office.md
+          - guides/night-report.md
           - guides/get-paid.md
           - guides/teams.md
       - Members:
@@ -142,6 +143,7 @@ nav:
           - lifecycle/door.md
           - lifecycle/guest-checkout.md
           - lifecycle/guest-list.md
+          - lifecycle/night-report.md
           - lifecycle/order-management.md
           - lifecycle/outside-tickets.md
           - lifecycle/payouts.md

@@ -20,6 +20,7 @@ from services.ticketing.guest_hosts import http as guest_hosts
 from services.ticketing.guest_list import http as guest_list
 from services.ticketing.imports import http as imports
 from services.ticketing.leftovers import http as leftovers
+from services.ticketing.night_report import http as night_report
 from services.ticketing.order_management import http as order_management
 from services.ticketing.outside_tickets import http as outside_tickets
 from services.ticketing.payments import http as payments
@@ -67,6 +68,7 @@ HTTP_LAYERS = (
     barred_list,
     admin,
     disputes,
+    night_report,
 )
 
 API = Api(

@@ -30,6 +30,7 @@ from services.ticketing.guest_list import wiring as guest_list_wiring
 from services.ticketing.guest_list.gateways import HttpSenders
 from services.ticketing.imports import wiring as imports_wiring
 from services.ticketing.leftovers import wiring as leftovers_wiring
+from services.ticketing.night_report import wiring as night_report_wiring
 from services.ticketing.order_management import wiring as order_management_wiring
 from services.ticketing.outside_tickets import wiring as outside_tickets_wiring
 from services.ticketing.payments import wiring as payments_wiring
@@ -197,7 +198,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
     add_ons = add_ons_wiring.build(
         core, order_writer=order_writer, ticket_types=catalog.ticket_types, codes=door.codes
     )
-    reports = reports_wiring.build(core)
+    reports = reports_wiring.build(core, door_revenue=night_report_wiring.build_door_revenue(core))
     guest_list = guest_list_wiring.build(
         core,
         order_writer=order_writer,
@@ -314,6 +315,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         sale_setups.feature,
         leftovers.feature,
         consistency.feature,
+        night_report_wiring.build(core),
         admin.feature,
         disputes.feature,
         accounting.feature,

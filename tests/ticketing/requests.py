@@ -381,6 +381,9 @@ async def _ticket_id(scene: Scene, route_case: RouteCase) -> str:
 
 
 @request("ticketing GET /events/{event_id}/sales")
+@request("ticketing GET /events/{event_id}/night-report")
+@request("ticketing GET /events/{event_id}/night-report/pdf")
+@request("ticketing GET /events/{event_id}/night-report/csv")
 @request("ticketing GET /events/{event_id}/attendees")
 @request("ticketing GET /events/{event_id}/attendees/csv")
 @request("ticketing GET /events/{event_id}/messages")

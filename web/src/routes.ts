@@ -89,6 +89,12 @@ export const pages: RouteRecordRaw[] = [
     meta: forOrganization,
   },
   {
+    path: "events/:id/report",
+    name: "nightReport",
+    component: () => import("@/workspace/night-report/NightReportPage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "tickets",
     name: "tickets",
     component: () => import("@/ticketing/tickets/TicketsPage.vue"),

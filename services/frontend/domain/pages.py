@@ -30,7 +30,7 @@ PAGES: Final = frozenset(
         *("orders", "orders/:id", "orders/:id/confirmation", "guest/orders", "guest/orders/:id"),
         *("organizer", "organizer/events", "organizer/reviews", "organizer/settings"),
         *("events/:id/sales", "tickets", "verify/:id", "users/:id", "chat", "chat/:id"),
-        *("artists", "artists/:id"),
+        *("artists", "artists/:id", "events/:id/report"),
         *("door", "notifications", "settings", "settings/:id"),
         *("welcome", "sign-in", "sign-up", "forgotten-password"),
         *("organizer/orders", "organizer/orders/:id", "organizer/attendees", "organizer/messages"),

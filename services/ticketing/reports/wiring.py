@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from services.ticketing.core.storage.answers import MongoAnswers
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.reports.application.orders import OrderLists
+from services.ticketing.reports.application.ports import DoorRevenue
 from services.ticketing.reports.application.sales import SalesUseCases
 from services.ticketing.reports.application.sales_overview import SalesOverviewUseCases
 from services.ticketing.reports.http import Dependencies
@@ -21,7 +22,7 @@ class Reports:
     summaries: MongoSummaries
 
 
-def build(core: Core) -> Reports:
+def build(core: Core, *, door_revenue: DoorRevenue) -> Reports:
     """Build the read-only use cases on sales and orders."""
     summaries = MongoSummaries(core.database, core.changed_events)
     sales_queries = MongoSales(core.database, summaries)
@@ -38,10 +39,13 @@ def build(core: Core) -> Reports:
             orders=core.orders,
             sales_queries=sales_queries,
             stored_answers=MongoAnswers(core.database),
+            door_revenue=door_revenue,
             door_access=core.door_access,
             read_audit=core.read_audit,
         ),
-        sales_overview=SalesOverviewUseCases(queries=MongoSalesOverview(core.database, summaries)),
+        sales_overview=SalesOverviewUseCases(
+            queries=MongoSalesOverview(core.database, summaries), door_revenue=door_revenue
+        ),
     )
     jobs = {"order summaries": summaries.run, "erasure check": summaries.run_erasure_check}
     return Reports(

@@ -89,6 +89,7 @@ export const PAGES: Record<Role, string[]> = {
     "settings",
     "MINE/edit",
     "MINE/sales",
+    "MINE/report",
     "MINE/share",
   ],
   platform: ["platform/tonight"],

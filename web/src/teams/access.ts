@@ -15,6 +15,7 @@ export const PAGE_ACCESS: Record<string, [Permission, ("all" | "event")?]> = {
   editEvent: ["edit-events", "event"],
   shareEvent: ["read-events", "event"],
   sales: ["read-sales", "event"],
+  nightReport: ["read-sales", "event"],
   verify: ["check-in"],
   organizerEvents: ["read-events"],
   organizerSeries: ["read-events", "all"],

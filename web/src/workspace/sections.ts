@@ -18,7 +18,7 @@ export interface Section {
 export const SECTIONS: Section[] = [
   { routes: ["dashboard"], icon: "chart", label: "workspace.dashboard" },
   {
-    routes: ["organizerEvents", "organizerSeries", "sales", "shareEvent"],
+    routes: ["organizerEvents", "organizerSeries", "sales", "shareEvent", "nightReport"],
     icon: "calendar",
     label: "workspace.events",
   },

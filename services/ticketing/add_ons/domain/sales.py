@@ -6,8 +6,8 @@ from typing import NamedTuple
 
 from services.ticketing.add_ons.domain.redemptions import conflicts
 from services.ticketing.core.domain.add_ons import Redemption, TicketAddOn
-from services.ticketing.core.domain.bookings import sales_of
-from services.ticketing.core.domain.orders import HELD, Order, balances
+from services.ticketing.core.domain.bookings import online_revenue, sales_of
+from services.ticketing.core.domain.orders import HELD, Order
 
 
 class Conflict(NamedTuple):
@@ -29,9 +29,7 @@ class Tally:
 
     def add(self, order: Order) -> None:
         """Add an order. Its revenue is what the ledger has, as in the sales report."""
-        prices = sum(ticket.unrefunded_price for ticket in order.tickets)
-        revenue = -balances(order)["tickets"] if order.payment.received else prices
-        for ticket, part, amount in sales_of(order, revenue):
+        for ticket, part, amount in sales_of(order, online_revenue(order)):
             add_on = part.add_on
             if add_on is None or ticket.status in HELD:
                 continue

@@ -7,6 +7,15 @@ from services.ticketing.core.domain.orders import Order, PricePart, Ticket, bala
 from services.ticketing.core.domain.totals import Totals, taxes_of
 
 
+def online_revenue(order: Order) -> int:
+    """Return what a confirmed order has earned online. Door money is in the shifts (ADR 141)."""
+    if order.is_issued_by_organizer:
+        return 0
+    if order.payment.received:
+        return -balances(order)["tickets"]
+    return sum(ticket.unrefunded_price for ticket in order.tickets)
+
+
 def sales_of(order: Order, revenue: int) -> Iterator[tuple[Ticket, PricePart, int]]:
     """Split an order's revenue over its tickets, and then over each admission and add-on."""
     shares = money.allocate(revenue, [ticket.unrefunded_price for ticket in order.tickets])

@@ -65,8 +65,13 @@ Source = Annotated[
     str,
     about(
         "What led to the sale: `feed`, `search`, `follow`, `campaign`, `promoter`, `direct`, "
-        "`guest-list`, or `unknown` for older orders. Later releases can add values."
+        "`guest-list`, `door`, `imported`, or `unknown` for older orders. "
+        "Later releases can add values."
     ),
+]
+OtherChannel = Annotated[
+    str | None,
+    about("`door` for a box office sale, or `imported`. There is no buyer and no online payment."),
 ]
 OrderNumber = Annotated[
     str, about("Short number to show and to search by. It is not a unique key.", "K7QM-4X2P")
@@ -211,6 +216,7 @@ class OrderView(View, frozen=True, kw_only=True):
     guest_kind: Annotated[
         GuestKind | None, about("Set if the organizer gave the tickets away. There is no buyer.")
     ] = None
+    channel: OtherChannel = None
     ref: Annotated[
         str | None, about("The `ref` of the buyer's link. It may belong to no promoter.")
     ] = None
@@ -320,6 +326,7 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
         is_guest_buyer=order.guest_buyer is not None or None,
         buyer_username=buyer.username or None,
         guest_kind=order.guest.kind if order.guest else None,
+        channel=order.channel,
         ref=order.ref,
         source=source_of(order),
         campaign_id=order.campaign_id,

@@ -17,6 +17,7 @@ from services.ticketing.core.domain import buyer_limits, holders
 from services.ticketing.core.domain.events import Event, venue_zone
 from services.ticketing.core.domain.ticket_types import currency_of
 from services.ticketing.core.storage.answers import MongoAnswers
+from services.ticketing.reports.application.ports import DoorRevenue
 from services.ticketing.reports.domain.results import Attendee, Sales
 from services.ticketing.reports.storage.sales import MongoSales
 
@@ -30,6 +31,7 @@ class SalesUseCases:
     orders: Orders
     sales_queries: MongoSales
     stored_answers: MongoAnswers
+    door_revenue: DoorRevenue
     door_access: DoorAccess
     read_audit: ReadAudit
 
@@ -52,6 +54,7 @@ class SalesUseCases:
             totals=totals,
             days=days,
             sources=sources,
+            door_revenue=await self.door_revenue.of_event(event_id),
         )
 
     async def attendees(

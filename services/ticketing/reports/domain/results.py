@@ -1,6 +1,6 @@
 """The filters and results of sales reports, attendee lists and order lists."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 import msgspec
@@ -63,6 +63,7 @@ class Sales(msgspec.Struct, frozen=True, kw_only=True):
         totals: the ticket totals by type and status.
         days: the most recent days with sales, oldest first.
         sources: the sales by source, most tickets first.
+        door_revenue: the takings of the counted shifts by currency. The totals exclude them.
     """
 
     currency: str
@@ -70,6 +71,7 @@ class Sales(msgspec.Struct, frozen=True, kw_only=True):
     totals: Sequence[Total]
     days: Sequence[Day]
     sources: Sequence[SourceSales]
+    door_revenue: Mapping[str, int]
     buyer_limit: int
 
 

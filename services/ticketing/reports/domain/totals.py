@@ -5,7 +5,8 @@ from enum import StrEnum
 from zoneinfo import ZoneInfo
 
 from services.ticketing.core.domain import money, sources
-from services.ticketing.core.domain.orders import Order, Ticket, balances
+from services.ticketing.core.domain.bookings import online_revenue
+from services.ticketing.core.domain.orders import Order, Ticket
 
 # `orders` counts orders. `revenue` is in minor units. The other figures count tickets.
 FIGURES = ("orders", "tickets", "sold", "attendees", "admitted", "givenAway", "revenue")
@@ -49,8 +50,13 @@ def totals_of(order: Order, zone: ZoneInfo) -> Totals:
     if not order.was_confirmed:
         return totals
     prices = [ticket.unrefunded_price for ticket in order.tickets]
-    revenue = -balances(order)["tickets"] if order.payment.received else sum(prices)
+    revenue = online_revenue(order)
     for ticket, share in zip(order.tickets, money.allocate(revenue, prices), strict=True):
+        if _is_withdrawn_without_refund(order, ticket):
+            totals[Kind.TYPE, f"{ticket.type_id}{SEPARATOR}{ticket.status}"] += Counter(
+                revenue=share
+            )
+            continue
         # A ticket that is listed for resale is stored as CANCELLED, but has not been refunded.
         status = "ACTIVE" if ticket.listed_at else ticket.status
         totals[Kind.TYPE, f"{ticket.type_id}{SEPARATOR}{status}"] += Counter(
@@ -62,7 +68,9 @@ def totals_of(order: Order, zone: ZoneInfo) -> Totals:
         )
     sold = sum(ticket.counts_as_sold for ticket in order.tickets)
     admitted = sum(ticket.used_at is not None for ticket in order.tickets)
-    sales = Counter(orders=min(sold, 1), sold=sold, revenue=revenue)
+    # The conversion rate divides orders by page views, which the other channels do not need.
+    is_purchase = sold > 0 and order.channel is None
+    sales = Counter(orders=int(is_purchase), sold=sold, revenue=revenue)
     totals[Kind.LOCAL_DAY, str(order.created_at.astimezone(zone).date())] += sales
     utc_day = f"{order.created_at.date()}{SEPARATOR}{order.currency}"
     totals[Kind.UTC_DAY, utc_day] += sales
@@ -70,6 +78,13 @@ def totals_of(order: Order, zone: ZoneInfo) -> Totals:
         totals[Kind.SOURCE, SEPARATOR.join((utc_day, source, order.campaign_id or ""))] += sales
     totals[Kind.EVENT, order.event_id] += sales + Counter(admitted=admitted)
     return totals
+
+
+def _is_withdrawn_without_refund(order: Order, ticket: Ticket) -> bool:
+    """Return whether a void, an import or a no-show has cancelled a ticket that was not used."""
+    is_no_show = order.table is not None and ticket.id in order.table.released_ticket_ids
+    has_no_refund = order.channel is not None or (is_no_show and ticket.retained == ticket.price)
+    return has_no_refund and not ticket.counts_as_sold
 
 
 def is_attendee(ticket: Ticket) -> bool:

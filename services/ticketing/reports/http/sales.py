@@ -153,4 +153,4 @@ def _status(order: Order, ticket: Ticket) -> str:
         return "Checked in"
     if ticket.is_charged_back or order.payment.lost:
         return "Charged back"
-    return "Refunded" if ticket.price else "Cancelled"
+    return "Refunded" if ticket.price and not order.is_issued_by_organizer else "Cancelled"

@@ -22,7 +22,12 @@ from services.kit.http.teams import team_permission
 from services.ticketing.core.http.money_schemas import MoneyView, money
 from services.ticketing.reports.application.sales_overview import SalesOverviewUseCases
 from services.ticketing.reports.domain.results import DailySales, EventSales
-from services.ticketing.reports.http.source_schemas import SourceSalesViews, source_view
+from services.ticketing.reports.http.source_schemas import (
+    DoorRevenueViews,
+    SourceSalesViews,
+    door_revenue_views,
+    source_view,
+)
 
 UseCases = NamedDependency[SalesOverviewUseCases]
 
@@ -41,6 +46,7 @@ class DailySalesList(View, frozen=True, kw_only=True):
 
     items: Annotated[list[DailySalesView], about("One item for each day and currency.")]
     sources: SourceSalesViews
+    door_revenue: DoorRevenueViews
 
 
 class EventSalesView(View, frozen=True, kw_only=True):
@@ -86,9 +92,13 @@ class SalesOverviewController(Controller):
     ) -> DailySalesList:
         """Return the daily sales of the events that the caller created, and their sources."""
         days = parse_days(first, last)
-        sales, sources = await sales_overview.by_day(caller, organization_id, days[0], days[-1])
+        sales, sources, door_revenue = await sales_overview.by_day(
+            caller, organization_id, days[0], days[-1]
+        )
         return DailySalesList(
-            items=list(map(_daily_view, sales)), sources=list(map(source_view, sources))
+            items=list(map(_daily_view, sales)),
+            sources=list(map(source_view, sources)),
+            door_revenue=door_revenue_views(door_revenue),
         )
 
     @ExpensiveRead()

@@ -12,7 +12,12 @@ from services.ticketing.core.http import schemas
 from services.ticketing.core.http.money_schemas import MoneyView, money
 from services.ticketing.core.http.schemas import TicketStatusView
 from services.ticketing.reports.domain.results import Attendee, Sales, Total
-from services.ticketing.reports.http.source_schemas import SourceSalesViews, source_view
+from services.ticketing.reports.http.source_schemas import (
+    DoorRevenueViews,
+    SourceSalesViews,
+    door_revenue_views,
+    source_view,
+)
 
 # Sales reports count tickets with these statuses as refunded.
 REFUNDED_STATUSES: Final[frozenset[TicketStatus]] = frozenset({"REFUNDED", "CANCELLED"})
@@ -61,6 +66,7 @@ class SalesView(View, frozen=True, kw_only=True):
     types: Annotated[list[TypeSalesView], about("Sales for each ticket type.")]
     days: Annotated[list[DayView], about("The last 366 days that had sales.")]
     sources: SourceSalesViews
+    door_revenue: DoorRevenueViews
     buyer_limit: Annotated[int, about("Maximum number of tickets per buyer.")]
 
 
@@ -86,6 +92,7 @@ class AttendeeView(View, frozen=True, kw_only=True):
     purchase_date: Annotated[Timestamp, about("Time at which the order was placed.")]
     used_at: Annotated[Timestamp | None, about("Time of the check-in, if there was one.")] = None
     guest_kind: Annotated[GuestKind | None, about("Set if the ticket was given away.")] = None
+    channel: schemas.OtherChannel = None
     is_transferred: Annotated[
         bool | None, about("True if a user other than the buyer holds the ticket.")
     ] = None
@@ -118,6 +125,7 @@ def sales(event_id: str, report: Sales) -> SalesView:
             for day in report.days
         ],
         sources=list(map(source_view, report.sources)),
+        door_revenue=door_revenue_views(report.door_revenue),
     )
 
 
@@ -160,6 +168,7 @@ def attendee(order_and_ticket: Attendee, caller: Identity) -> AttendeeView:
         purchase_date=view.purchase_date,
         used_at=view.used_at,
         guest_kind=order.guest.kind if order.guest else None,
+        channel=order.channel,
         is_transferred=view.is_transferred,
         is_disputed=view.is_disputed,
         is_order_disputed=bool(order.payment.disputed) or None,

@@ -1,5 +1,6 @@
-"""Response schemas for sales by source."""
+"""Response schemas for sales by source, and for the box office's revenue."""
 
+from collections.abc import Mapping
 from typing import Annotated
 
 from services.kit.http.schemas import View, about
@@ -34,6 +35,15 @@ class SourceSalesView(View, frozen=True, kw_only=True):
 SourceSalesViews = Annotated[
     list[SourceSalesView], about("The same sales by source and currency, most tickets first.")
 ]
+DoorRevenueViews = Annotated[
+    list[MoneyView],
+    about("Takings of the box office's counted shifts, by currency. No `revenue` includes them."),
+]
+
+
+def door_revenue_views(revenue: Mapping[str, int]) -> list[MoneyView]:
+    """Convert amounts by currency to their response schema."""
+    return [money(amount, currency) for currency, amount in sorted(revenue.items())]
 
 
 def source_view(sales: SourceSales) -> SourceSalesView:

@@ -30,6 +30,7 @@ const isSuspended = useIsOrganizerSuspended();
     <KeyFigures
       :sold="data.sold"
       :revenue="data.types.length || data.sold ? [data.revenue] : []"
+      :door-revenue="data.doorRevenue"
       :capacity="figures.sales?.capacity"
       :orders="figures.sales?.orders"
       :views="figures.views"

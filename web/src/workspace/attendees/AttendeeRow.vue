@@ -12,6 +12,7 @@ import { typeName } from "@/ticketing/offers";
 import type { Attendee } from "@/ticketing/sales/sales";
 import { ticketStatusLabel } from "@/ticketing/ticketStatus";
 import { isAttendeeRefundable } from "@/workspace/orders/refunds";
+import { sourceLabel } from "@/workspace/reports/sources";
 import StatusBadge from "@/workspace/StatusBadge.vue";
 
 const { attendee, eventId, isSeller } = defineProps<{
@@ -29,6 +30,7 @@ const isSuspended = useIsOrganizerSuspended();
 const name = computed(
   () =>
     attendee.attendeeName ||
+    (attendee.channel && sourceLabel(attendee.channel)) ||
     t(
       attendee.guestKind
         ? "guests.erased"
@@ -71,6 +73,9 @@ function toggleCheckIn(click: MouseEvent): void {
         {{ typeName(attendee.type) }} ·
         <template v-if="attendee.guestKind"
           >{{ t(`guests.kind.${attendee.guestKind}`) }} ·
+        </template>
+        <template v-if="attendee.channel && attendee.attendeeName"
+          >{{ sourceLabel(attendee.channel) }} ·
         </template>
         <template v-if="attendee.isTransferred">{{ t("orders.transferredTicket") }} · </template>
         <RouterLink

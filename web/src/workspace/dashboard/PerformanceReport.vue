@@ -47,6 +47,7 @@ const views = computed(
         <KeyFigures
           :sold="sumOf(data.items, (day) => day.sold)"
           :revenue="revenueByCurrency(data.items)"
+          :door-revenue="data.doorRevenue"
           :orders="sumOf(data.items, (day) => day.orders)"
           :views="views"
         />

@@ -3,6 +3,7 @@
 import { computed } from "vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { mayOpen } from "@/teams/access";
 import { can } from "@/teams/acting";
 import BarredPeople from "@/workspace/barred/BarredPeople.vue";
 import BoxOffice from "@/workspace/box-office/BoxOffice.vue";
@@ -59,6 +60,12 @@ const tab = computed(() => tabs.value.find((name) => name === requestedTab.value
     >
       {{ t(`door.tab.${name}`) }}
     </button>
+    <RouterLink
+      v-if="event.isCreator && mayOpen('nightReport', event.eventId)"
+      :to="{ name: 'nightReport', params: { id: event.eventId } }"
+      class="chip"
+      >{{ t("nightReport.title") }}</RouterLink
+    >
   </div>
   <template v-if="tab === 'guests' || tab === 'complimentary-tickets'">
     <GuestReservations :event-id="event.eventId" />

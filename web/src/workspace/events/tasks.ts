@@ -35,6 +35,7 @@ export function eventTasks(
   const params = { id: event.eventId };
   const query = { event: event.eventId };
   const isOpen = event.status === "PUBLISHED" || Boolean(event.ongoing);
+  const isDraft = event.status === "DRAFT";
   const task = <T extends Task["to"]>(label: Key, to: T, applies = true): Task[] =>
     applies && mayOpen(to.name, event.eventId) ? [{ label, to }] : [];
   const edit = editTask(event, isSuspended);
@@ -51,6 +52,9 @@ export function eventTasks(
       ...task("door.title", { name: "organizerDoor", query }),
       ...task("workspace.attendees", { name: "organizerAttendees", query }),
     ],
-    after: task("statement.title", { name: "statement", params }, isCreator && hasPayouts),
+    after: [
+      ...task("nightReport.title", { name: "nightReport", params }, isCreator && !isDraft),
+      ...task("statement.title", { name: "statement", params }, isCreator && hasPayouts),
+    ],
   };
 }

@@ -7,6 +7,7 @@ import { formatDateTime } from "@/kit/time";
 import { useIsOrganizerSuspended } from "@/moderation/status";
 import type { Order } from "@/ticketing/types";
 import OrderStatus from "@/workspace/orders/OrderStatus.vue";
+import { sourceLabel } from "@/workspace/reports/sources";
 
 const { order, ticketId = undefined } = defineProps<{ order: Order; ticketId?: string }>();
 const isSuspended = useIsOrganizerSuspended();
@@ -21,6 +22,11 @@ const isSuspended = useIsOrganizerSuspended();
       <p v-if="order.guestKind" class="strong">
         {{ t(`guests.kind.${order.guestKind}`) }} ·
         {{ order.tickets[0]?.attendeeName || t("guests.erased") }}
+      </p>
+      <p v-else-if="order.channel" class="strong">
+        {{
+          [sourceLabel(order.channel), order.tickets[0]?.attendeeName].filter(Boolean).join(" · ")
+        }}
       </p>
       <p v-else class="strong">
         {{

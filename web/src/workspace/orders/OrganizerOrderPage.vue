@@ -49,7 +49,7 @@ const isSuspended = useIsOrganizerSuspended();
 
 <template>
   <WorkspaceLayout :title="t('ticketing.order', { number: order?.orderNumber ?? '' })">
-    <template v-if="order && !order.guestKind" #actions>
+    <template v-if="order && !order.guestKind && !order.channel" #actions>
       <button
         v-if="canResend && can('contact-attendees') && !isSuspended"
         type="button"
@@ -79,7 +79,8 @@ const isSuspended = useIsOrganizerSuspended();
       <dl class="facts panel">
         <div>
           <dt>{{ t("orders.buyer") }}</dt>
-          <dd v-if="isSuspended && !data.guestKind">{{ t("orders.hiddenBuyer") }}</dd>
+          <dd v-if="data.channel">{{ sourceLabel(data.channel) }}</dd>
+          <dd v-else-if="isSuspended && !data.guestKind">{{ t("orders.hiddenBuyer") }}</dd>
           <dd v-else-if="data.isGuestBuyer">
             {{ data.buyerName ?? t("guests.erased") }}
             <p class="quiet small">{{ t("orders.withoutAccount") }}</p>
@@ -117,7 +118,7 @@ const isSuspended = useIsOrganizerSuspended();
           <dt>{{ t("codes.discount") }}</dt>
           <dd>{{ format(data.discount) }}</dd>
         </div>
-        <div v-if="data.source && data.source !== 'unknown'">
+        <div v-if="data.source && data.source !== 'unknown' && !data.channel">
           <dt>{{ t("sources.source") }}</dt>
           <dd>
             {{ sourceLabel(data.source) }}

@@ -23,9 +23,10 @@ export function isRefundable(order: Order): boolean {
 /** Returns whether a valid ticket can be refunded. A used ticket stays valid in a chargeback. */
 export function isAttendeeRefundable({
   guestKind,
+  channel,
   isOrderDisputed,
-}: Pick<Attendee, "guestKind" | "isOrderDisputed">): boolean {
-  return !guestKind && !isOrderDisputed;
+}: Pick<Attendee, "guestKind" | "channel" | "isOrderDisputed">): boolean {
+  return !guestKind && !channel && !isOrderDisputed;
 }
 
 /** Returns the refund for some tickets: their prices, but no more than is left of the payment. */

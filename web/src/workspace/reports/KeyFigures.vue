@@ -7,12 +7,15 @@ import { formatCount, formatShare, NO_VALUE } from "@/workspace/reports/numbers"
 const {
   sold,
   revenue,
+  doorRevenue = [],
   orders,
   views,
   capacity = 0,
 } = defineProps<{
   sold: number;
   revenue: { amount: number; currency: string }[];
+  /** The takings of the box office, which `revenue` excludes. An older pod sends none. */
+  doorRevenue?: { amount: number; currency: string }[];
   orders: number | undefined;
   views: number | undefined;
   capacity?: number;
@@ -38,6 +41,9 @@ const {
       </dd>
       <dd v-if="!revenue.length" class="value">{{ NO_VALUE }}</dd>
       <dd class="quiet">{{ t("reports.revenueHint") }}</dd>
+      <dd v-for="{ amount, currency } in doorRevenue" :key="`door ${currency}`" class="strong">
+        {{ t("reports.doorRevenue", { amount: formatMoney(amount, currency) }) }}
+      </dd>
     </div>
     <div class="panel">
       <dt>{{ t("reports.views") }}</dt>

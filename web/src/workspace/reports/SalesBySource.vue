@@ -5,7 +5,7 @@ import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import CampaignName from "@/workspace/reports/CampaignName.vue";
 import { sumOf } from "@/workspace/reports/charts";
-import { formatCount, formatShare } from "@/workspace/reports/numbers";
+import { formatCount, formatShare, NO_VALUE } from "@/workspace/reports/numbers";
 import { sourceLabel, toRows, type SourceSales } from "@/workspace/reports/sources";
 
 const MAX_CAMPAIGNS = 5;
@@ -56,7 +56,8 @@ const rows = computed(() => {
             </span>
           </td>
           <td :class="{ quiet: row.isCampaign }">
-            <div v-for="{ amount, currency } in row.revenue" :key="currency">
+            <template v-if="row.id === 'door' && !row.isCampaign">{{ NO_VALUE }}</template>
+            <div v-for="{ amount, currency } in row.revenue" v-else :key="currency">
               {{ formatMoney(amount, currency) }}
             </div>
           </td>

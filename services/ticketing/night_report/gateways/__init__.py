@@ -1,0 +1,1 @@
+"""Renderers of the `night_report` package."""
