@@ -182,7 +182,7 @@ def _view(bar: Bar) -> BarView:
 
 ROUTES = (BarController, list_barred_tickets)
 PARAMETERS: Parameters = {
-    "bar_id": described("ID of a barred list's entry.", f"bar_{EXAMPLE_ID}", pattern="^bar_")
+    "bar_id": described("ID of a barred list's entry.", f"bar_{EXAMPLE_ID}", format="id")
 }
 
 

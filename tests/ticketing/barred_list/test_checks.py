@@ -187,8 +187,9 @@ async def test_waiting_list_and_resale_serve_the_next_person_instead(platform: P
         await sale.run_jobs()
 
     await resell(first.id)
-    for person in ({"username": "offered"}, {"username": "max"}, {"email": ADDRESS}):
-        await bar(platform, **person)
+    await bar(platform, username="offered")
+    await bar(platform, username="max")
+    await bar(platform, email=ADDRESS)
     await resell(second.id)
 
     states = await sale.states("offered", "max", guest_id, "bea")
