@@ -131,6 +131,7 @@ nav:
   - Reference:
       - Lifecycle matrix:
           - lifecycle/README.md
+          - lifecycle/add-ons.md
           - lifecycle/artists.md
           - lifecycle/audience.md
           - lifecycle/barred-list.md
