@@ -36,15 +36,15 @@ watch(userId, (id) => id || (tickedIds.value = []));
 watch([tickedIds, userId], () => saveTicks(eventId, tickedIds.value));
 onUnmounted(() => (optIns.value = []));
 
-let update: Promise<unknown> = Promise.resolve();
+let update = Promise.resolve();
 
 /** Sends a change to the unpaid order, because the Forward button also opens its payment page. */
 function updateOrder(): void {
   update = update
-    .then(() => nextTick())
-    .then(() => {
+    .then(async () => {
+      await nextTick();
       const hold = currentHold(eventId);
-      return hold && resumePayment(eventId, hold);
+      if (hold) await resumePayment(eventId, hold);
     })
     .catch((error: unknown) => showToast(checkoutErrorMessage(error), "bad"));
 }
