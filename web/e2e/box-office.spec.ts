@@ -39,7 +39,7 @@ test.afterAll(() => organizer.context().close());
 async function createNight() {
   const eventId = await createEvent(organizer);
   const path = `ticketing/events/${eventId}`;
-  const data = { type: "Entry", price: 12, quantity: 100 };
+  const data = { type: "Entry", price: 12, currency: "EUR", quantity: 100 };
   const { id: typeId } = await api(organizer, "POST", `${path}/ticket-types`, { data });
   return { eventId, typeId, path };
 }
@@ -108,7 +108,9 @@ test(
     await organizer.getByRole("dialog").getByRole("textbox").fill("Till");
     await organizer.getByLabel("Use as a box office").check();
     await press(organizer, "Show pairing code");
-    const phone = await pairPhone(browser, await organizer.getByLabel("Pairing link").inputValue());
+    const link = organizer.getByRole("dialog", { name: "Pair a device" }).getByRole("textbox");
+    await expect(link).toHaveValue(/\/door#/);
+    const phone = await pairPhone(browser, await link.inputValue());
     await openShift(phone, "Ada", 100);
     await press(phone, "Scan");
 
@@ -237,6 +239,7 @@ test("a scan leads to the door price after a cut-off, and to a table's balance",
   const zone = await api(organizer, "POST", `${path}/table-zones`, {
     data: {
       name: "Terrace",
+      currency: "EUR",
       tables: [{ name: "T1", minParty: 1, maxParty: 4 }],
       rates: [{ name: "Bottle", price: 200, includedGuests: 4 }],
     },

@@ -138,8 +138,8 @@ class DoorDeviceInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=Tr
     kind: Annotated[DeviceKind, about("Only a lead gets names and can override.", "scanner")]
     gate_id: Annotated[GateId, about("ID of the device's gate.", "main")]
     can_sell: Annotated[
-        bool, about("Whether the device is a box office. Not for a co-host.", example=False)
-    ] = False
+        bool | None, about("Whether the device is a box office. Not for a co-host.", example=False)
+    ] = None
 
 
 class DoorDeviceView(View, frozen=True, kw_only=True):

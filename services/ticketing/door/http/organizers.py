@@ -94,7 +94,7 @@ class DoorController(Controller):
             name=name,
             kind=data.kind,
             gate_id=data.gate_id,
-            can_sell=data.can_sell,
+            can_sell=bool(data.can_sell),
         )
         return schemas.DoorNewDeviceView(
             device=schemas.device_view(ListedDevice(device, "pairing")),
