@@ -77,12 +77,12 @@ async function expectUsable(page: Page): Promise<void> {
 async function measureInput(phone: Page, task: () => Promise<void>) {
   const input = await phone.evaluateHandle(() => {
     const counts = { taps: 0, otherInput: 0, highestTap: 1 };
-    addEventListener("pointerdown", ({ clientY }) => {
+    window.addEventListener("pointerdown", ({ clientY }) => {
       counts.taps += 1;
       counts.highestTap = Math.min(counts.highestTap, clientY / innerHeight);
     });
     for (const type of ["keydown", "scroll"]) {
-      addEventListener(type, () => (counts.otherInput += 1), true);
+      window.addEventListener(type, () => (counts.otherInput += 1), true);
     }
     return counts;
   });

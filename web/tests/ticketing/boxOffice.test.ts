@@ -11,7 +11,7 @@ let state: BoxOfficeState;
 let payments: EntryInput[];
 let uploads: (EntryInput & { token: string })[];
 /** Replaces the response of a box office route. It may also wait, and return nothing. */
-let script: Record<string, () => Promise<Response | void>>;
+let script: Record<string, (() => Promise<Response | undefined>) | undefined>;
 let tab: Awaited<ReturnType<typeof openTab>>;
 
 async function openTab() {
@@ -102,8 +102,8 @@ async function reconnect(): Promise<string[]> {
 function hold(route: string): Promise<() => void> {
   return new Promise((onRequest) => {
     script[route] = () => {
-      delete script[route];
-      return new Promise((resume) => onRequest(resume));
+      script[route] = undefined;
+      return new Promise((resume) => onRequest(() => resume(undefined)));
     };
   });
 }

@@ -92,6 +92,8 @@ const details = computed(() => {
 .keys .button {
   position: relative;
   gap: 0;
+  /* A focused key must not be hidden behind the tenders. */
+  scroll-margin-block-end: 12rem;
   padding: 0;
   border-radius: var(--radius);
   font-size: var(--step-2);

@@ -46,6 +46,7 @@ const { scanner, snapshot, till, state, cart, afterChange } = defineProps<{
 const requestedBalance = defineModel<Balance>("balance");
 
 const MENU = ["payments", "tables", "movement", "count"] as const;
+const ICONS = { good: "check", warn: "alert", bad: "cross" } as const;
 const VOID_NOTICE_MS = 5 * 60_000;
 
 const dialog = shallowRef<Dialog>();
@@ -91,7 +92,8 @@ function takeBalance(balance: Balance, tender: Tender): void {
 function requestVoid(entry: StoredEntry, reason: string): void {
   run(async () => {
     await recording.requestVoid(entry.input.id, reason);
-    return confirmation(t("till.done.void"), entry);
+    // It is not green, because the money must not be returned before the approval.
+    return { ...confirmation(t("till.done.void"), entry), tone: "warn" };
   });
 }
 
@@ -127,6 +129,9 @@ watch(
   },
   { immediate: true },
 );
+watch(pendingVoids, (count) => {
+  if (!count && receipt.value?.tone === "warn") receipt.value = undefined;
+});
 // A green result must not stay on the screen while the next guest has not paid.
 watch(
   () => countTickets(cart.lines.value),
@@ -138,7 +143,7 @@ watch(
   <div class="till" :aria-busy="isBusy">
     <div class="messages stack small">
       <section v-if="receipt" :class="['receipt', receipt.tone]" :aria-label="t('till.result')">
-        <AppIcon :name="receipt.tone === 'good' ? 'check' : 'cross'" />
+        <AppIcon :name="ICONS[receipt.tone]" />
         <div>
           <h2>{{ receipt.title }}</h2>
           <p class="strong">{{ receipt.detail }}</p>
@@ -259,8 +264,9 @@ watch(
   flex: 1;
 }
 
-/* The result stays visible when the ticket types need scrolling. */
+/* The result stays visible while scrolling. Its space is reserved, so that no key moves. */
 .messages {
+  min-block-size: 4.75rem;
   position: sticky;
   inset-block-start: 0;
   z-index: 1;
@@ -281,6 +287,10 @@ watch(
   background: var(--good);
   color: var(--ground);
   overflow-wrap: anywhere;
+}
+
+.receipt.warn {
+  background: var(--warn);
 }
 
 /* Much darker than the green, so that colour-blind staff can distinguish the two. */

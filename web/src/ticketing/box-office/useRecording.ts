@@ -3,11 +3,11 @@ import { ref, shallowRef } from "vue";
 import { t, tOr } from "@/kit/language";
 import { announce } from "@/kit/toasts";
 import { RejectedError } from "@/ticketing/box-office/recording";
-import { signal } from "@/ticketing/scanner/feedback";
+import { signal, type Tone } from "@/ticketing/scanner/feedback";
 import { StorageError } from "@/ticketing/scanner/store";
 
 export interface Receipt {
-  tone: "good" | "bad";
+  tone: Tone;
   title: string;
   detail?: string;
 }
@@ -18,13 +18,15 @@ export function useRecording(onChange: () => Promise<void>) {
   const receipt = shallowRef<Receipt>();
 
   /** Ignores an action during another, so that a double tap records one entry. */
-  async function record(action: () => Promise<Omit<Receipt, "tone">>): Promise<void> {
+  async function record(
+    action: () => Promise<Omit<Receipt, "tone"> & { tone?: Tone }>,
+  ): Promise<void> {
     if (isBusy.value) return;
     isBusy.value = true;
     // The previous guest's result must not be taken for the next guest's.
     receipt.value = undefined;
     const result = await action().then(
-      (texts): Receipt => ({ ...texts, tone: "good" }),
+      (texts): Receipt => ({ tone: "good", ...texts }),
       (error): Receipt => ({ tone: "bad", title: t("till.notRecorded"), detail: explain(error) }),
     );
     await onChange();
