@@ -168,7 +168,7 @@ describe("offline verdicts", () => {
       event: { title: "Night", minimumAge: 21 },
       ticketTypes: [] as unknown,
     } as Config;
-    expect(describeOutcomes(config, [outcome]).reason).toBe(t("door.minimumAge", { age: 21 }));
+    expect(describeOutcomes(config, [outcome]).reason).toBe(t("door.checkId", { age: 21 }));
   });
 
   it("rejects refunded, reissued and used tickets after a sync", async () => {
