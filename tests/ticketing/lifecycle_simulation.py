@@ -19,6 +19,7 @@ from ticketing.selling_simulation import PHASE_QUANTITY, SellingSimulation
 from ticketing.simulation_attendees import Attendees
 from ticketing.simulation_door import Entrance, Scanner
 from ticketing.simulation_imports import import_tickets
+from ticketing.simulation_night_report import check_night_reports
 from ticketing.simulation_rules import ENTRY, REFUND_RIGHT, Holding, Rules, Visit, rule
 from ticketing.simulation_tables import Tables
 from ticketing.stock_audit import check_stock
@@ -115,6 +116,7 @@ class LifecycleSimulation(SellingSimulation):
         await self.catch_up()
         await audit(self.platform)
         await self.rules.check()
+        await check_night_reports(self.platform, self.listings, self.cashiers.drawers)
 
         await self.lift_measures()
         await self.wind_up()

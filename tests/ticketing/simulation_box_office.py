@@ -49,7 +49,7 @@ class Cashiers:
         self._simulation = simulation
         self._platform = simulation.platform
         self._entrance = entrance
-        self._drawers: list[Drawer] = []
+        self.drawers: list[Drawer] = []
 
     def _use_cases(self, pod: Pod | None = None) -> BoxOfficeUseCases:
         pod = pod or self._platform.pod
@@ -92,7 +92,7 @@ class Cashiers:
             for listing in self._simulation.listings
             if listing.start - LEAD <= now < listing.closes_at and not listing.is_cancelled
         ]
-        for drawer in self._drawers:
+        for drawer in self.drawers:
             if drawer.counted is None and drawer.listing in listings:
                 return drawer
         listing = listings[0] if listings else await self._simulation._publish(hours=1)
@@ -106,7 +106,7 @@ class Cashiers:
         token, _ = await self._entrance.door.sessions.pair(url.partition("#")[2])
         drawer = Drawer(listing, token, f"shift-{self._platform.next_number()}")
         await self._upload(drawer, self._report(drawer, "open", cashier="Ada", amount=FLOAT))
-        self._drawers.append(drawer)
+        self.drawers.append(drawer)
         return drawer
 
     async def sell(self) -> Drawer:
@@ -129,7 +129,7 @@ class Cashiers:
 
     async def void(self) -> None:
         """Void a sale, perhaps after its event has moved or was cancelled."""
-        drawers = [drawer for drawer in self._drawers if drawer.sales]
+        drawers = [drawer for drawer in self.drawers if drawer.sales]
         drawer = self._simulation.random.choice(drawers) if drawers else await self.sell()
         sale = drawer.sales.pop()
         void = self._report(drawer, "void", target_id=sale.id, reason="Wrong tender")
@@ -142,7 +142,7 @@ class Cashiers:
 
     async def count(self) -> None:
         """Close a shift, in whose drawer some cash may be missing."""
-        drawers = [drawer for drawer in self._drawers if drawer.counted is None]
+        drawers = [drawer for drawer in self.drawers if drawer.counted is None]
         drawer = drawers[0] if drawers else await self.sell()
         drawer.counted = FLOAT + drawer.taken("cash") - self._simulation.random.choice([0, 500])
         await self._upload(drawer, self._report(drawer, "close", amount=drawer.counted))
@@ -152,7 +152,7 @@ class Cashiers:
     async def check(self) -> None:
         """Compare the door's ledger accounts with the drawers."""
         expected: dict[str, Counter[str]] = {}
-        for drawer in self._drawers:
+        for drawer in self.drawers:
             cash = FLOAT + drawer.taken("cash")
             counted = cash if drawer.counted is None else drawer.counted
             expected.setdefault(drawer.listing.currency, Counter()).update(
