@@ -66,8 +66,9 @@ const refundPolicy = useTemplateRef<InstanceType<typeof EventRefundPolicy>>("ref
 const questions = useTemplateRef<InstanceType<typeof CheckoutQuestions>>("questions");
 const defaults = defaultItems(types);
 const items = useSelection(eventId, structuredClone(defaults));
+// Storing the items creates an equal `party` again, so watching the object would never end.
 watch(
-  () => party,
+  [() => party?.zone.id, () => party?.rate.id, () => party?.size],
   () => party && (items.value = partyItems(party, items.value)),
   { immediate: true },
 );
