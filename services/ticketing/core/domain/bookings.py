@@ -9,7 +9,7 @@ from services.ticketing.core.domain.totals import Totals, taxes_of
 
 def online_revenue(order: Order) -> int:
     """Return what a confirmed order has earned online. Door money is in the shifts (ADR 141)."""
-    if order.is_issued_by_organizer:
+    if order.door_sale is not None:
         return 0
     if order.payment.received:
         return -balances(order)["tickets"]
