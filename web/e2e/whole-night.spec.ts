@@ -234,7 +234,9 @@ test("the report of a whole night equals the totals by hand", async ({ browser }
     await expectFigures("Ben", { Voided: "€30", Expected: "€95", "Cash difference": "-€5" });
     await expectFigures("Total", { Float: "€150", "Cash sales": "€280", Counted: "€425" });
     await expect(shiftFigure(organizer, "Headcount")).toHaveText("16");
-    await expect(rowsOf("Tables")).toHaveText([/Terrace.*Arrived\s*4\s*4\s*€100\s*€200\s*€0\s*€150/]);
+    await expect(rowsOf("Tables")).toHaveText([
+      /Terrace.*Arrived\s*4\s*4\s*€100\s*€200\s*€0\s*€150/,
+    ]);
     await expectTable("Add-ons", ["Cloakroom 1 1 €3"]);
     await expectTable("Guest list by host", ["DJ Nina 1 1 5"]);
     await expect(rowsOf("Scans by device").locator("td")).toHaveText([..."60000", ..."41000"]);
