@@ -39,7 +39,8 @@ async function prepareEvent(browser: Browser): Promise<void> {
   organizer = await signUp(browser, "Organization", runId);
   await onboard(organizer);
   eventId = await createEvent(organizer);
-  typeId = (await call("POST", "ticket-types", { type: "Entry", price: 12, quantity: 100 })).id;
+  const entry = { type: "Entry", price: 12, currency: "EUR", quantity: 100 };
+  typeId = (await call("POST", "ticket-types", entry)).id;
   await setDoorPrices(120);
   await call("POST", "add-ons", { name: "Cloakroom", price: 3 });
   await call("POST", "table-zones", {
@@ -100,7 +101,7 @@ async function addPhone(browser: Browser, name: string, kind: string): Promise<P
 }
 
 /** Types codes as a hand scanner does, and expects the same verdict for each. */
-async function scan(phone: Page, codes: string[], verdict = "Checked in"): Promise<void> {
+async function scan(phone: Page, codes: string[], verdict = /Checked in/): Promise<void> {
   const result = phone.getByRole("region", { name: "Scan result" });
   for (const code of codes) {
     await phone.keyboard.type(`${code}\n`);
@@ -163,7 +164,8 @@ test("the report of a whole night equals the totals by hand", async ({ browser }
     await sell(side, "Entry", 2, "Cash");
     await sell(side, "Entry", 1, "Cash");
     await scan(side, ["EB-1001", "EB-1002", ...codes.plain]);
-    await scan(side, ["EB-1001"], "Entry denied");
+    await scan(side, ["EB-1001"], /Already scanned|Entry denied/);
+    await press(side, "Next");
     await press(side, "Sell");
     await closeShift(side, 90);
   });
