@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
-from typing import NamedTuple, Protocol, TypeVar
+from typing import NamedTuple, Protocol, TypeVar, cast
 
 from services.contracts.errors import (
     InvalidError,
@@ -198,4 +198,7 @@ async def _results(
     """Pass the rows that have no result yet to the target, and return the results of all rows."""
     pending = [value for value in values if not isinstance(value, str | RefusedError)]
     stored = iter(await target(pending, is_dry_run=is_dry_run))
-    return [value if isinstance(value, str | RefusedError) else next(stored) for value in values]
+    return [
+        cast("RowResult", value) if isinstance(value, str | RefusedError) else next(stored)
+        for value in values
+    ]

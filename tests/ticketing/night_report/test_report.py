@@ -9,9 +9,6 @@ from typing import Any
 
 import pypdfium2
 import pytest
-from ticketing.box_office import night as fixtures
-from ticketing.box_office.harness import FLOAT, PRICE, Till
-from ticketing.box_office.night import Night
 
 from in_process.backend import Backend
 from services.contracts.languages import LANGUAGES
@@ -19,6 +16,9 @@ from services.ticketing.box_office.domain.entries import Entry
 from services.ticketing.box_office.storage import MongoShifts
 from services.ticketing.night_report.gateways.layout import LABELS
 from ticketing.add_ons.bar import Bar
+from ticketing.box_office import night as fixtures
+from ticketing.box_office.harness import FLOAT, PRICE, Till
+from ticketing.box_office.night import Night
 from ticketing.door.harness import Door
 from ticketing.money_harness import as_user
 from ticketing.tables.test_api import Terrace

@@ -163,7 +163,7 @@ class AdmissionUseCases:
         event = await get_event(self.events, event_id, caller.user_id)
         await self.door_access.check(caller, event_id, event)
         order = await find_outside_order(self.orders, event_id, text)
-        return order and self.keys.sign(event_id, order.tickets[0])
+        return self.keys.sign(event_id, order.tickets[0]) if order else None
 
     async def resolve_short_code(
         self, caller: Identity, short_code: str, event_id: str | None

@@ -93,7 +93,8 @@ def read(
         raise InvalidError(message, field="columns")
     if any(field != "ignored" for field in fields[width:]):
         raise InvalidError(f"columns: the file has only {width} columns", field="columns")
-    return Sheet(header, rows, [*fields, *["ignored" for _ in range(width)]][:width])
+    ignored: ColumnFields = ["ignored"] * (width - len(fields))
+    return Sheet(header, rows, [*fields[:width], *ignored])
 
 
 def _rows(text: str, delimiter: str, *, is_strict: bool = False) -> Iterator[Row]:
