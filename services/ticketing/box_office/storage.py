@@ -84,6 +84,11 @@ class MongoShifts:
         """Count the shifts of a device."""
         return await self._shifts.count_documents({"deviceId": device_id}, session=mongo.session())
 
+    async def count_open(self, event_id: str) -> int:
+        """Count the shifts of an event that are not counted yet."""
+        query = {"eventId": event_id, "count": None}
+        return await self._shifts.count_documents(query, session=mongo.session())
+
     async def has_open_shift(self, device_id: str) -> bool:
         """Return whether a device has a shift that is not counted yet."""
         query = {"deviceId": device_id, "count": None}

@@ -40,6 +40,7 @@ def build(
         events=core.events,
         ticket_types=core.ticket_types,
         allotments=core.allotments,
+        stock=core.stock,
         orders=core.orders,
         order_writer=order_writer,
         scan_log=MongoScanLog(core.database),

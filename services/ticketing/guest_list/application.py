@@ -173,7 +173,7 @@ class GuestListUseCases:
         Raises:
             InvalidError: the event has no such host.
             ConflictError: the stock or the allowance is too small, more guests than `quantity` have
-                arrived, or the event accepts no guests.
+                arrived, the host changes after an arrival, or the event accepts no guests.
         """
         await self._check_seller(caller, event_id)
 
@@ -183,6 +183,7 @@ class GuestListUseCases:
             if order.status == "CANCELLED":
                 raise NotFoundError("no such guest")
             check_accepts_guests(event, self.clock())
+            domain.check_host_change(order, host)
             if quantity > len(domain.valid_tickets(order)):
                 check_sales_allowed(event_id, event, self.restrictions.active)
             await audit.record_team_action(self.outbox, caller, "guest.update", order_id)

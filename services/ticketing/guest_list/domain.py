@@ -33,6 +33,7 @@ from services.ticketing.core.domain.orders import (
     GuestListEntry,
     Order,
     Ticket,
+    has_entered,
     refunded,
 )
 from services.ticketing.core.domain.ticket_types import TicketType
@@ -197,6 +198,14 @@ def with_remarks(order: Order, event: Event, *, note: str, host: str) -> Order:
     organization_id = event.creator_id if host else None
     entry = replace(entry_of(order), note=note, host=host, organization_id=organization_id)
     return replace(order, guest=entry)
+
+
+def check_host_change(order: Order, host: str) -> None:
+    """Raise `ConflictError` if an entry would change its host after a guest has arrived."""
+    has_arrived = any(ticket.status == "USED" or has_entered(ticket) for ticket in order.tickets)
+    if has_arrived and name_key(host) != name_key(entry_of(order).host):
+        message = "host: cannot change after a guest of this entry has arrived"
+        raise ConflictError(message, code="host-fixed", field="host")
 
 
 def added_for_host(before: Order, after: Order) -> int:

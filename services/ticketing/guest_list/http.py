@@ -188,7 +188,11 @@ class GuestListController(Controller):
     @put(
         "/{order_id:str}",
         responses=documented(
-            401, 403, 404, 503, codes={400: ["unknown-host"], 409: [*CONFLICTS, "guests-arrived"]}
+            401,
+            403,
+            404,
+            503,
+            codes={400: ["unknown-host"], 409: [*CONFLICTS, "guests-arrived", "host-fixed"]},
         ),
         summary="Update a guest",
         operation_id="updateGuest",

@@ -87,21 +87,22 @@ def test_box_office_sells_while_the_door_is_open(hours: int, reason: str | None)
     ("stock", "remaining", "size"),
     [
         ({"free": 100}, 0, 20),
-        ({"free": 9}, 0, 4),
-        ({"free": 5}, 4, 4),
-        ({"free": 0}, 12, 12),
-        ({"free": -3}, 2, 2),
+        ({"free": 9}, 0, 3),
+        ({"free": 5}, 4, 3),
+        ({"free": 0}, 12, 4),
+        ({"free": -3}, 2, 0),
         ({"free": 100}, 25, 20),
-        ({"free": 100, "event_free": 6}, 0, 3),
+        ({"free": 100, "event_free": 6}, 0, 2),
         ({"free": 10, "waiting": 10}, 0, 0),
         ({"free": 0, "listed": 10}, 0, 0),
         ({"door_terms": None}, 5, 0),
     ],
 )
-def test_allotment_takes_at_most_half_of_what_is_left(
+def test_allotment_takes_at_most_a_third_of_what_is_left(
     stock: dict[str, Any], remaining: int, size: int
 ) -> None:
-    assert prices.allotment_size(replace(TYPE, **stock), remaining) == size
+    ticket_type = replace(TYPE, **stock)
+    assert prices.allotment_size(ticket_type, [ticket_type], {TYPE.id: remaining}, 1) == size
 
 
 @given(

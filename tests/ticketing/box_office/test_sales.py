@@ -145,17 +145,17 @@ async def test_door_and_online_sales_competing_for_the_last_places_never_exceed_
 async def test_allotment_is_not_sold_online_and_returns_when_the_device_is_revoked(
     backend: Backend,
 ) -> None:
-    night = await Night.open(backend, quantity=4)
+    night = await Night.open(backend, quantity=6)
     till = await night.till()
     allotments = night.use_cases.states.allotments
     await allotments.release_unused()
 
-    refused = await backend.checkout(await backend.register(), night.type_id, count=3)
-    assert (refused.json()["code"], await night.stock()) == ("sold-out", (2, 2, 0))
+    refused = await backend.checkout(await backend.register(), night.type_id, count=5)
+    assert (refused.json()["code"], await night.stock()) == ("sold-out", (4, 2, 0))
     await night.call("DELETE", f"door/devices/{till.id}")
     await allotments.release_unused()
 
-    assert await night.stock() == (4, 0, 0)
+    assert await night.stock() == (6, 0, 0)
 
 
 async def test_revoked_device_uploads_money_but_takes_no_ticket(night: Night) -> None:

@@ -57,6 +57,21 @@ async def test_edits_count_against_the_allowance_and_a_lower_one_removes_no_gues
     assert (edited.json()["host"], edited.json()["note"]) == ("DJ Mía", "Bar")
 
 
+async def test_host_cannot_change_after_a_guest_has_arrived(night: Night) -> None:
+    path = f"guests/{(await add(night, host='DJ Mía', plusOnes=1)).json()['id']}"
+    await night.send("POST", "guest-hosts", name="Leo")
+    lead = await night.door.phone("lead")
+    await lead.sync()
+    assert await lead.scan(None, ticketId=next(iter(lead.tickets))) == "accepted"
+
+    for host in ({}, {"host": "Leo"}):
+        response = await night.send("PUT", path, name="Ada", plusOnes=1, **host)
+        assert response.json()["code"] == "host-fixed"
+
+    assert (await night.send("PUT", path, name="Ada L.", host="dj mia", plusOnes=1)).is_success
+    assert (await hosts(night))["DJ Mía"] == (2, 3)
+
+
 async def test_pasted_list_adds_once_and_updates_the_second_time(
     night: Night, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -295,7 +295,22 @@ describe("offers", () => {
       { typeId: "early", price: 500, left: 0 },
       { typeId: "standard", price: 1_000, left: 1 },
     ].map((offer) => ({ ...offer, name: "", allotment: 0 }));
-    const offered = ["vip", "list"].map((typeId) => offerAfterCutOff(offers, typeId)?.typeId);
-    expect(offered).toEqual(["vip", "standard"]);
+    const offered = ["vip", "list", "early"].map((typeId) => offerAfterCutOff(offers, typeId)?.typeId);
+    expect(offered).toEqual(["vip", "standard", "early"]);
+  });
+
+  it("sells a late guest's own place once, even offline and without an allotment", async () => {
+    state = newState(0);
+    await tab.synchronizeTills();
+    vi.stubGlobal("navigator", { onLine: false });
+    const lines = [{ typeId: "A", quantity: 1, unitPrice: 1_000 }];
+    const sellToGuest = () => tab.sell(lines, "cash", undefined, { ticketId: "late", typeId: "A" });
+
+    await sellToGuest();
+    await expect(sellToGuest()).rejects.toThrow("no-allotment");
+
+    vi.stubGlobal("navigator", { onLine: true });
+    await reconnect();
+    expect(uploads.map(({ replacesTicketId }) => replacesTicketId)).toEqual(["late"]);
   });
 });

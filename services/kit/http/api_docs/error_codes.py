@@ -115,6 +115,7 @@ MEANINGS: Final = {
     "unknown-status": "A row's status means neither valid nor cancelled.",
     "group-code": "A row's code is for several people.",
     "guests-arrived": "More guests of this entry have arrived than the change would leave.",
+    "host-fixed": "A guest of this entry has arrived, so its host cannot change.",
     "guests-closed": "The event is a draft, is cancelled, has ended, or was refunded.",
     "in-carts": "Other buyers hold the remaining tickets, which may become available again.",
     "invalid-download-link": "The download link has expired, or its tickets have changed.",

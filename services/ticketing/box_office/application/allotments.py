@@ -29,7 +29,7 @@ RELEASE_INTERVAL_SECONDS = 60.0
 
 @dataclass(frozen=True, kw_only=True)
 class DeviceAllotments:
-    """Refills a device's allotments while it has an open shift, and releases them afterwards."""
+    """Resizes a device's allotments while it has an open shift, and releases them afterwards."""
 
     events: Events
     ticket_types: TicketTypes
@@ -53,12 +53,14 @@ class DeviceAllotments:
         is_selling = await self._is_selling(device, event, self.clock())
         types = await self.ticket_types.list_all_by_event(device.event_id)
         remaining = await self.remaining(device.id, types)
-        for ticket_type in types:
-            current = remaining.get(ticket_type.id, 0)
-            if not is_selling and ticket_type.id in remaining:
-                await self.transaction(partial(self._release, device.id, ticket_type.id))
-            elif is_selling and prices.allotment_size(ticket_type, current) != current:
-                await self.transaction(partial(self._resize, device.id, ticket_type.id))
+        if not is_selling:
+            for type_id in remaining:
+                await self.transaction(partial(self._release, device.id, type_id))
+            return
+        shifts = await self.shifts.count_open(device.event_id)
+        for item in types:
+            if prices.allotment_size(item, types, remaining, shifts) != remaining.get(item.id, 0):
+                await self.transaction(partial(self._resize, device.id, item.id, shifts))
 
     async def run(self) -> None:
         """Release the allotments of the devices that no longer sell, until cancelled."""
@@ -93,7 +95,7 @@ class DeviceAllotments:
         if stored := await self._get(device_id, type_id):
             await self.stock.save_allotments((stored, stored.closed()))
 
-    async def _resize(self, device_id: str, type_id: str) -> None:
+    async def _resize(self, device_id: str, type_id: str, shifts: int) -> None:
         ticket_type = await self.ticket_types.get(type_id)
         if ticket_type is None:
             await self._release(device_id, type_id)
@@ -109,7 +111,9 @@ class DeviceAllotments:
             size=0,
             remaining=0,
         )
-        remaining = prices.allotment_size(ticket_type, allotment.remaining)
+        types = await self.ticket_types.list_all_by_event(ticket_type.event_id)
+        own = await self.remaining(device_id, types)
+        remaining = prices.allotment_size(ticket_type, types, own, shifts)
         if remaining == allotment.remaining:
             return
         size = allotment.size + remaining - allotment.remaining

@@ -19,15 +19,23 @@ from services.ticketing.door.application.sessions import DeviceSession
 
 
 class Offer(msgspec.Struct, frozen=True, kw_only=True):
-    """A ticket type with a door price, and the tickets of it that are set aside for the device."""
+    """A ticket type with a door price, and the tickets of it that are set aside for the device.
+
+    Args:
+        other_allotments: the device's tickets of other types, whose places an online sale can use.
+    """
 
     ticket_type: TicketType
     allotment: int
+    other_allotments: int
 
     @property
     def left(self) -> int:
         """How many tickets the device can sell while it is online."""
-        return self.allotment + max(self.ticket_type.free_for_allotment, 0)
+        free = self.ticket_type.free
+        if self.ticket_type.event_free is not None:
+            free = min(free, self.ticket_type.event_free + self.other_allotments)
+        return self.allotment + max(free, 0)
 
 
 class DeviceState(msgspec.Struct, frozen=True, kw_only=True):
@@ -91,7 +99,11 @@ class DeviceStates:
         types = await self.ticket_types.list_by_event(session.device.event_id)
         remaining = await self.allotments.remaining(session.device.id, types)
         return [
-            Offer(ticket_type=ticket_type, allotment=remaining.get(ticket_type.id, 0))
+            Offer(
+                ticket_type=ticket_type,
+                allotment=remaining.get(ticket_type.id, 0),
+                other_allotments=sum(remaining.values()) - remaining.get(ticket_type.id, 0),
+            )
             for ticket_type in types
             if ticket_type.door_terms is not None
         ]

@@ -13,7 +13,7 @@ from services.ticketing.box_office.domain.entries import Entry, EntryConflict
 from services.ticketing.box_office.storage import MongoShifts
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import Allotments, Events, Orders, TicketTypes
-from services.ticketing.core.application.stock import WriteRejectedError
+from services.ticketing.core.application.stock import Stock, WriteRejectedError
 from services.ticketing.core.domain import table_bookings
 from services.ticketing.core.domain.check_ins import is_premature
 from services.ticketing.core.domain.events import Event
@@ -31,6 +31,7 @@ class TicketSales:
     events: Events
     ticket_types: TicketTypes
     allotments: Allotments
+    stock: Stock
     orders: Orders
     order_writer: OrderWriter
     scan_log: ScanLog
@@ -54,8 +55,14 @@ class TicketSales:
         order, scans = sales.admitted(
             sales.new_order(entry, types, event), entry, session.device.gate_id
         )
+        await self._free_guest_place(entry)
         if await self.order_writer.try_write(None, order) is None:
-            raise sold_out_error()
+            # The device's allotments of other types may hold the event's last places.
+            owner_id = device_owner(session.device.id)
+            for allotment in await self.allotments.list_by_owners([owner_id], list(types)):
+                await self.stock.save_allotments((allotment, allotment.closed()))
+            if await self.order_writer.try_write(None, order) is None:
+                raise sold_out_error()
         for scan in scans:
             await self.scan_log.insert(scan)
         return replace(entry, order_id=order.id)
@@ -67,7 +74,8 @@ class TicketSales:
         problem = self._problem(session, event, entry)
         if problem == "unknown-type":
             return replace(entry, conflict=problem)
-        if not entry.is_online and await self._exceeds_allotment(session, entry):
+        freed = await self._free_guest_place(entry)
+        if not entry.is_online and await self._beyond_allotment(session, entry) > freed:
             problem = problem or "over-allotment"
         order = sales.new_order(entry, types, event)
         if not is_premature(event, entry.at):
@@ -112,14 +120,29 @@ class TicketSales:
                 return "wrong-price"
         return None
 
-    async def _exceeds_allotment(self, session: DeviceSession, entry: Entry) -> bool:
+    async def _free_guest_place(self, entry: Entry) -> int:
+        """Revoke the ticket that a sale replaces, and return the number of places freed."""
+        ticket_id = entry.replaces_ticket_id
+        order = await self.orders.find_by_ticket(ticket_id) if ticket_id else None
+        if order is None or (changed := sales.without_late_guest(order, entry)) is None:
+            return 0
+        await self.order_writer.write(order, changed)
+        # A ticket that was reserved for guests has returned to that reservation.
+        if allotment_id := order.ticket(ticket_id or "").allotment_id:
+            for item in await self.allotments.get_many([allotment_id]):
+                if item.remaining:
+                    smaller = replace(item, size=item.size - 1, remaining=item.remaining - 1)
+                    await self.stock.save_allotments((item, smaller))
+        return 1
+
+    async def _beyond_allotment(self, session: DeviceSession, entry: Entry) -> int:
         missing: Counter[str] = Counter()
         for line in entry.lines:
             missing[line.type_id] += line.quantity
         owner_id = device_owner(session.device.id)
         for allotment in await self.allotments.list_by_owners([owner_id], list(missing)):
             missing[allotment.type_id] -= allotment.remaining
-        return bool(+missing)
+        return (+missing).total()
 
 
 def _types_by_id(session: DeviceSession) -> Mapping[str, TicketType]:

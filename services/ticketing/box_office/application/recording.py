@@ -53,6 +53,7 @@ class EntryReport(msgspec.Struct, frozen=True, kw_only=True):
     tender: Tender | None = None
     lines: tuple[SaleLine, ...] = ()
     order_id: str | None = None
+    replaces_ticket_id: str | None = None
     cashier: str = ""
     reason: str = ""
     target_id: str | None = None
@@ -236,6 +237,7 @@ def _new_entry(session: DeviceSession, report: EntryReport, at: datetime) -> Ent
         tender=report.tender,
         lines=tuple(replace(line, type_name=names.get(line.type_id, "")) for line in report.lines),
         order_id=report.order_id,
+        replaces_ticket_id=report.replaces_ticket_id,
         cashier=report.cashier,
         reason=report.reason,
         target_id=report.target_id,

@@ -103,6 +103,7 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         is_online: whether the server accepted the payment before the cashier took it.
         amount: the float, the payment, the count, or the movement (negative if paid out).
         order_id: the order of a sale, or the table booking of a balance.
+        replaces_ticket_id: the guest list ticket of a buyer who missed its cut-off.
         cashier: the name that the cashier entered to open the shift.
         target_id: the `entry_id` of the payment that a void or an abandon cancels.
         target_kind: the kind of that payment, if there is anything to decide.
@@ -122,6 +123,7 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     tender: Tender | None = None
     lines: tuple[SaleLine, ...] = ()
     order_id: str | None = None
+    replaces_ticket_id: str | None = None
     cashier: str = ""
     reason: str = ""
     target_id: str | None = None

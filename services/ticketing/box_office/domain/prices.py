@@ -1,6 +1,6 @@
 """Door prices, and when the box office may sell."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Final, Literal
 
@@ -18,6 +18,8 @@ MIN_MINUTES: Final = -MAX_ADMISSION_LEAD // timedelta(minutes=1)
 MAX_MINUTES: Final = 31 * 24 * 60
 MAX_OFFLINE_QUOTA: Final = 1_000
 DEFAULT_OFFLINE_QUOTA: Final = 20
+# All devices together set aside at most a third of the remaining tickets.
+ALLOTTED_SHARE_DIVISOR: Final = 3
 # A guest who was quoted a price just before it changed still pays that price.
 PRICE_GRACE: Final = timedelta(minutes=2)
 
@@ -75,13 +77,30 @@ def closed_reason(
     return None
 
 
-def allotment_size(ticket_type: TicketType, remaining: int) -> int:
-    """Return how many tickets a selling device should have set aside, given what it has.
+def allotment_size(
+    ticket_type: TicketType, types: Sequence[TicketType], own: Mapping[str, int], shifts: int
+) -> int:
+    """Return how many tickets of a type a selling device should have set aside.
 
-    A device takes at most half of what is left, so that the last tickets stay on sale elsewhere.
-    It never gives tickets back for that reason, because it may be selling them offline.
+    The devices split a share of what is left, so their allotments shrink as the event fills.
+
+    Args:
+        ticket_type: the type of the allotment.
+        types: the event's ticket types, which share its capacity.
+        own: the tickets that the device has set aside, by ticket type ID.
+        shifts: the number of the event's open shifts.
     """
     if ticket_type.door_terms is None or ticket_type.is_withdrawn:
         return 0
-    left = max(min(ticket_type.available, ticket_type.free_for_sale), 0)
-    return min(ticket_type.door_terms.offline_quota, max((remaining + left) // 2, remaining))
+    parts = ALLOTTED_SHARE_DIVISOR * max(shifts, 1)
+    current = own.get(ticket_type.id, 0)
+    left = min(ticket_type.available, ticket_type.free_for_sale, ticket_type.free_for_allotment)
+    limits = [
+        ticket_type.door_terms.offline_quota,
+        current + left,
+        (current + ticket_type.free) // parts,
+    ]
+    if ticket_type.event_free is not None:
+        offered = sum(item.door_terms is not None and not item.is_withdrawn for item in types)
+        limits.append((sum(own.values()) + ticket_type.event_free) // (parts * offered))
+    return max(min(limits), 0)

@@ -7,9 +7,17 @@ from msgspec.structs import replace
 
 from services.contracts.messages import DELETED_USER_ID
 from services.ticketing.box_office.domain.entries import Entry
+from services.ticketing.box_office.domain.prices import PRICE_GRACE
 from services.ticketing.core.domain import channels, order_numbers
 from services.ticketing.core.domain.events import Event
-from services.ticketing.core.domain.orders import Checkout, DoorSale, Order, Ticket
+from services.ticketing.core.domain.orders import (
+    Checkout,
+    DoorSale,
+    Order,
+    Ticket,
+    has_entered,
+    refunded,
+)
 from services.ticketing.core.domain.ticket_types import TicketType
 from services.ticketing.door.domain import scans
 from services.ticketing.door.domain.projection import projected
@@ -73,6 +81,21 @@ def admitted(order: Order, entry: Entry, gate_id: str) -> tuple[Order, list[Scan
         order = projected(order, ticket.id, folded)
         rows += folded.scans
     return order, rows
+
+
+def without_late_guest(order: Order, sale: Entry) -> Order | None:
+    """Return the next version of a guest list entry, without the ticket that a sale replaces.
+
+    Returns None unless that ticket is for the sale's event, is unused, and has missed its cut-off.
+    """
+    if order.guest is None or order.event_id != sale.event_id:
+        return None
+    if order.valid_until is None or sale.at + PRICE_GRACE < order.valid_until:
+        return None
+    ticket = order.ticket(sale.replaces_ticket_id or "")
+    if ticket.status != "ACTIVE" or has_entered(ticket):
+        return None
+    return replace(refunded(order, [ticket.id], "CANCELLED"), version=order.version + 1)
 
 
 def oversold(order: Order) -> Order:

@@ -99,6 +99,10 @@ class BoxOfficeEntryInput(Input, frozen=True, kw_only=True):
     order_id: Annotated[
         Identifier | None, about("The table booking of a balance.", f"order_{EXAMPLE_ID}")
     ] = None
+    replaces_ticket_id: Annotated[
+        Identifier | None,
+        about("For a sale, the buyer's ticket that missed its cut-off.", f"ticket_{EXAMPLE_ID}"),
+    ] = None
     cashier: Annotated[Name | None, about("Name of the cashier who opens.", "Ada Rossi")] = None
     reason: Annotated[
         Annotated[str, Meta(max_length=MAX_REASON)] | None,
@@ -150,6 +154,7 @@ class BoxOfficeEntryInput(Input, frozen=True, kw_only=True):
         if _required("tender", self.tender) == "free" and amount:
             raise InvalidError("lines: expected a unit price of 0 for a free sale", field="lines")
         report = replace(report, tender=self.tender, is_online=self.is_online)
+        report = replace(report, replaces_ticket_id=self.replaces_ticket_id)
         return replace(report, lines=lines, amount=amount, reason=_printable(self.reason or ""))
 
     def _balance(self, report: EntryReport) -> EntryReport:

@@ -4,7 +4,7 @@ import { computed, shallowRef, watch } from "vue";
 import { t } from "@/kit/language";
 import { formatMinor } from "@/ticketing/box-office/amounts";
 import type { BoxOfficeState } from "@/ticketing/box-office/api";
-import { offerAfterCutOff, type CurrentOffer } from "@/ticketing/box-office/offers";
+import { offerAfterCutOff, type CurrentOffer, type LateGuest } from "@/ticketing/box-office/offers";
 import { balanceOf, type Balance } from "@/ticketing/box-office/tables";
 import { typeName } from "@/ticketing/offers";
 import type { Outcome } from "@/ticketing/scanner/scanning";
@@ -16,7 +16,7 @@ const { outcome, device, state, offers } = defineProps<{
   state: BoxOfficeState;
   offers: CurrentOffer[];
 }>();
-const emit = defineEmits<{ ticket: [typeId: string]; balance: [balance: Balance] }>();
+const emit = defineEmits<{ ticket: [guest: LateGuest]; balance: [balance: Balance] }>();
 
 const offer = computed(() => {
   const { verdict, ticket } = outcome;
@@ -36,7 +36,7 @@ watch(
 </script>
 
 <template>
-  <button v-if="offer" type="button" class="button" @click="emit('ticket', offer.typeId)">
+  <button v-if="offer && outcome.ticket" type="button" class="button" @click="emit('ticket', { ticketId: outcome.ticket.id, typeId: offer.typeId })">
     {{ t("till.offer", { name: typeName(offer.name), price: formatMinor(offer.price, state) }) }}
   </button>
   <button v-if="balance" type="button" class="button" @click="emit('balance', balance)">

@@ -77,7 +77,7 @@ function sell(tender: Tender, reason?: string): void {
   );
   if (!lines.length) return;
   run(async () => {
-    const entry = await recording.sell(lines, tender, reason);
+    const entry = await recording.sell(lines, tender, reason, cart.lateGuest.value);
     cart.clear();
     return confirmation(t("till.admit", { count: countTickets(lines) }), entry);
   });

@@ -11,7 +11,7 @@ import {
   type SaleLine,
   type Tender,
 } from "@/ticketing/box-office/api";
-import { closedReason, currentOffers } from "@/ticketing/box-office/offers";
+import { closedReason, currentOffers, type LateGuest } from "@/ticketing/box-office/offers";
 import {
   isSeller,
   openShiftOf,
@@ -72,19 +72,20 @@ export function closeShift(counted: number): Promise<void> {
   );
 }
 
-/** Sells tickets. Without the server, only the device's allotment can be sold. */
-export function sell(lines: SaleLine[], tender: Tender, reason?: string): Promise<StoredEntry> {
+/** Sells tickets. Without the server, only the allotment and a late guest's place can be sold. */
+export function sell(lines: SaleLine[], tender: Tender, reason?: string, guest?: LateGuest): Promise<StoredEntry> {
   return withOpenShift(async (context) => {
     const { device, till } = context;
     const { time } = readClock(device.clock);
     if (!till.state || closedReason(till.state, device.config.rules, time)) {
       throw new RejectedError("not-on-sale");
     }
-    const offers = currentOffers(till.state, await readQueue(till.eventId), time);
+    const offers = currentOffers(till.state, await readQueue(till.eventId), time, guest);
     const isInAllotment = lines.every((line) =>
       offers.some(({ typeId, allotment }) => typeId === line.typeId && allotment >= line.quantity),
     );
-    return pay(context, newEntry(context, { kind: "sale", lines, tender, reason }), isInAllotment);
+    const sale = { kind: "sale", lines, tender, reason, replacesTicketId: guest?.ticketId } as const;
+    return pay(context, newEntry(context, sale), isInAllotment);
   });
 }
 

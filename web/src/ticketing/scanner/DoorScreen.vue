@@ -3,6 +3,7 @@
 import { computed, onScopeDispose, ref, shallowRef, watch } from "vue";
 import { t } from "@/kit/language";
 import { tabStorage } from "@/kit/storage";
+import type { LateGuest } from "@/ticketing/box-office/offers";
 import PaymentOffer from "@/ticketing/box-office/PaymentOffer.vue";
 import { isSeller } from "@/ticketing/box-office/store";
 import type { Balance } from "@/ticketing/box-office/tables";
@@ -37,9 +38,8 @@ const till = computed(() =>
 );
 const isSelling = computed(() => till.value !== undefined && mode.value === "sell");
 
-function offerTicket(typeId: string): void {
-  cart.clear();
-  cart.select(typeId, 1);
+function offerTicket(guest: LateGuest): void {
+  cart.offerTo(guest);
   mode.value = "sell";
 }
 
