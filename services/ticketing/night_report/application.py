@@ -49,11 +49,15 @@ class NightReports:
         event = await get_event(self.events, event_id, caller.user_id)
         event.check_seller(caller.user_id)
         currency = await self.orders.currency(event_id)
+        sales = await self.snapshot(lambda: self._sales(event_id, event))
+        user_ids = {row.account_id for row in sales.adjustments if row.account_id}
+        users = await self.users.get_many(sorted(user_ids)) if user_ids else {}
         return NightReport(
             event=event,
             currency=currency or currency_of(await self.ticket_types.list_all_by_event(event_id)),
             created_at=self.clock(),
-            sales=await self.snapshot(lambda: self._sales(event_id, event)),
+            sales=sales,
+            user_names={key: user.name or user.username for key, user in users.items()},
             headcount=await self.scan_queries.headcount(event_id),
             devices=await self.device_activity.list_by_event(event_id),
         )

@@ -81,7 +81,8 @@ async def test_sale_replaces_no_ticket_that_is_still_valid_or_of_another_event(
     backend: Backend,
 ) -> None:
     night, other = await Night.open(backend, quantity=3), await Night.open(backend)
-    (bought_id,) = (await backend.buy(await backend.register(), night.type_id))["ticketIds"]
+    (await backend.checkout(await backend.register(), night.type_id)).raise_for_status()
+    bought_id = (await night.call("GET", "attendees"))["items"][0]["ticketId"]
     ticket_ids = [bought_id, await add_guest(night, 60), await add_guest(other, -10), "unknown"]
     till = await night.till()
 

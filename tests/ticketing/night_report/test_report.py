@@ -7,6 +7,7 @@ import io
 from collections.abc import AsyncIterator
 from typing import Any
 
+import httpx
 import pypdfium2
 import pytest
 
@@ -15,6 +16,7 @@ from services.contracts.languages import LANGUAGES
 from services.ticketing.box_office.domain.entries import Entry
 from services.ticketing.box_office.storage import MongoShifts
 from services.ticketing.night_report.gateways.layout import LABELS
+from teams.steps import acting_for, join, verify_email
 from ticketing.add_ons.bar import Bar
 from ticketing.box_office import night as fixtures
 from ticketing.box_office.harness import FLOAT, PRICE, Till
@@ -150,6 +152,7 @@ async def test_report_of_a_whole_night_equals_the_totals_by_hand(backend: Backen
     ]
     assert sum(interval["count"] for interval in report["arrivals"]) == 10
     assert rows(report["devices"], "name", "scans") == [("Bar", 0), ("Phone", 0), (None, 3)]
+    assert [row["isByAccount"] for row in report["devices"]] == [False, False, True]
     await check_files(night)
     await check_other_reports(night)
 
@@ -161,6 +164,7 @@ async def check_files(night: Night) -> None:
         ["Total", "19", "10", "422.00"],
         ["Ada", "100.00", "265.00", "0.00", "30.00", "335.00", "330.00", "-5.00", "0.00"],
         ["Drink", "2", "1", "12.00"],
+        ["By an account, without a device", "3", "0", "0", "0", "0", ""],
         ["'=DJ Zoë", "3", "1", "5"],
     ):
         assert record in records
@@ -254,6 +258,54 @@ async def test_cash_matches_the_drawer_despite_conflicts_and_a_cancellation(nigh
     assert {"tender": "cash", "revenue": 452} in report["tenders"]
     assert report["tables"][0]["balancePaid"] == 400
     assert values(report, "pendingVoids", "shiftConflicts") == (1, 3)
+
+
+async def test_report_shows_what_a_matching_drawer_can_hide(night: Night) -> None:
+    till, lead = await night.till(), await night.device("lead")
+    await till.sell(30, 0, tender="free")
+    await till.upload(till.entry("movement", amount=-2_000, reason="=Ice"))
+    assert (await lead.decide(await till.void(await till.sell(2)))).is_success
+    void_id = await till.void(await till.sell(1))
+    await night.call("POST", f"box-office/voids/{void_id}/decision", isApproved=False)
+    assert (await report_of(night))["adjustments"] == []
+    await night.call("DELETE", f"door/devices/{till.id}")
+    await night.call("POST", f"box-office/shifts/{till.shift_id}/count", counted=95)
+
+    report = await report_of(night)
+
+    assert values(report["shifts"][0]["takings"], "freeTickets", "difference") == (30, 0)
+    assert report["closedWithoutDevice"] == 1
+    owner = await night.backend.dependency("ticketing", "night_reports").users.get(night.club.id)
+    assert sorted(rows(report["adjustments"], "kind", "amount", "reason", "decidedBy")) == [
+        ("paid-out", 20, "=Ice", None),
+        ("rejected-void", 15, "Wrong tender", owner.name),
+        ("void", 30, "Wrong tender", "Lea"),
+    ]
+    pdf = text_of((await night.send("GET", "night-report/pdf")).content)
+    for text in (pdf.replace("$", ""), " ".join(map(" ".join, await csv_of(night)))):
+        for part in ("=Ice Paid out", "Ada Lea 30.00", "31 30 15.00", "without their device"):
+            assert part in text
+
+
+async def test_door_lead_reads_no_amount_of_an_open_shift(night: Night) -> None:
+    await (await night.till()).sell(1)
+    await verify_email(night.backend, night.club)
+    headers = acting_for(night.club, await join(night.backend, night.club, "door-lead"))
+    event, club = f"/events/{night.event_id}", f"/organizations/{night.club.id}"
+    (order,) = await night.orders()
+
+    async def read(path: str) -> httpx.Response:
+        return await night.backend.ticketing("GET", path, headers=headers)
+
+    denied = [
+        f"{event}/{name}" for name in ("orders", "sales", "night-report", "box-office/shifts")
+    ]
+    for path in (*denied, f"{club}/orders/csv", f"/orders/{order['_id']}"):
+        assert (await read(path)).status_code == 403, path
+    (attendee,) = (await read(f"{event}/attendees")).json()["items"]
+    assert "price" not in attendee
+    export = (await read(f"{event}/attendees/csv")).text
+    assert (attendee["ticketId"] in export, "15.00" in export) == (True, False)
 
 
 async def test_upload_during_the_report_is_in_neither_the_lines_nor_the_shift(

@@ -295,7 +295,9 @@ describe("offers", () => {
       { typeId: "early", price: 500, left: 0 },
       { typeId: "standard", price: 1_000, left: 1 },
     ].map((offer) => ({ ...offer, name: "", allotment: 0 }));
-    const offered = ["vip", "list", "early"].map((typeId) => offerAfterCutOff(offers, typeId)?.typeId);
+    const offered = ["vip", "list", "early"].map(
+      (typeId) => offerAfterCutOff(offers, typeId)?.typeId,
+    );
     expect(offered).toEqual(["vip", "standard", "early"]);
   });
 

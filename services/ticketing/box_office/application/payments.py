@@ -56,13 +56,11 @@ class TicketSales:
             sales.new_order(entry, types, event), entry, session.device.gate_id
         )
         await self._free_guest_place(entry)
-        if await self.order_writer.try_write(None, order) is None:
-            # The device's allotments of other types may hold the event's last places.
-            owner_id = device_owner(session.device.id)
-            for allotment in await self.allotments.list_by_owners([owner_id], list(types)):
-                await self.stock.save_allotments((allotment, allotment.closed()))
-            if await self.order_writer.try_write(None, order) is None:
-                raise sold_out_error()
+        stored = await self.order_writer.try_write(None, order)
+        if stored is None and await self._free_own_places(session):
+            stored = await self.order_writer.try_write(None, order)
+        if stored is None:
+            raise sold_out_error()
         for scan in scans:
             await self.scan_log.insert(scan)
         return replace(entry, order_id=order.id)
@@ -119,6 +117,15 @@ class TicketSales:
             if entry.tender != "free" and line.unit_price not in acceptable:
                 return "wrong-price"
         return None
+
+    async def _free_own_places(self, session: DeviceSession) -> bool:
+        """Release what a device holds of the event's capacity, and return whether it held any."""
+        type_ids = [item.id for item in session.ticket_types if item.event_capacity is not None]
+        owned = await self.allotments.list_by_owners([device_owner(session.device.id)], type_ids)
+        held = [allotment for allotment in owned if allotment.remaining]
+        for allotment in held:
+            await self.stock.save_allotments((allotment, allotment.closed()))
+        return bool(held)
 
     async def _free_guest_place(self, entry: Entry) -> int:
         """Revoke the ticket that a sale replaces, and return the number of places freed."""

@@ -1,17 +1,20 @@
 """The content of a night report (ADR 141). Amounts are in minor units and include VAT."""
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Final, Literal
 
 import msgspec
 
+from services.ticketing.box_office.domain.entries import Decision
 from services.ticketing.core.domain.events import Event
 from services.ticketing.door.domain.reports import Headcount
 
 LineKind = Literal["ticket", "add-on", "table-deposit", "table-balance"]
 TableState = Literal["expected", "arrived", "no-show", "cancelled"]
+AdjustmentKind = Literal["paid-in", "paid-out", "void", "pending-void", "rejected-void"]
+MAX_ADJUSTMENTS: Final = 500
 ONLINE_TENDER: Final = "online"
 # The tenders that carry money, in the order in which the report lists them.
 PAID_TENDERS: Final = (ONLINE_TENDER, "cash", "card")
@@ -74,6 +77,7 @@ class Takings(msgspec.Struct, frozen=True, kw_only=True):
     """
 
     tickets: int = 0
+    free_tickets: int = 0
     cash: int = 0
     card: int = 0
     voided: int = 0
@@ -96,7 +100,24 @@ class ShiftRow(msgspec.Struct, frozen=True, kw_only=True):
     pending_voids: int
     conflicts: int
     counted_at: datetime | None = None
+    is_closed_without_device: bool = False
     takings: Takings | None = None
+
+
+class Adjustment(msgspec.Struct, frozen=True, kw_only=True):
+    """A cash movement or a void of a counted shift. The amount is never negative."""
+
+    kind: AdjustmentKind
+    at: datetime
+    cashier: str
+    amount: int
+    reason: str
+    decision: Decision | None = None
+
+    @property
+    def account_id(self) -> str | None:
+        """The user who decided the void in the workspace."""
+        return self.decision.user_id if self.decision and not self.decision.device_id else None
 
 
 class TableRow(msgspec.Struct, frozen=True, kw_only=True):
@@ -156,6 +177,7 @@ class Sales(msgspec.Struct, frozen=True, kw_only=True):
     lines: Sequence[Line]
     add_ons: Sequence[AddOnRow]
     shifts: Sequence[ShiftRow]
+    adjustments: Sequence[Adjustment]
     tables: Sequence[TableRow]
     hosts: Sequence[HostRow]
 
@@ -197,11 +219,12 @@ class Caveats(msgspec.Struct, frozen=True, kw_only=True):
     open_shifts: int
     pending_voids: int
     shift_conflicts: int
+    closed_without_device: int
     unsent_scans: int
 
 
 class NightReport(msgspec.Struct, frozen=True, kw_only=True):
-    """The report of one event at one time."""
+    """The report of one event at one time. `user_names` has those who decided a void, by ID."""
 
     event: Event
     currency: str
@@ -209,6 +232,13 @@ class NightReport(msgspec.Struct, frozen=True, kw_only=True):
     sales: Sales
     headcount: Headcount
     devices: Sequence[DeviceRow]
+    user_names: Mapping[str, str]
+
+    def decided_by(self, adjustment: Adjustment) -> str | None:
+        """Return the name of the lead or the user who decided a void, unless it was erased."""
+        if adjustment.account_id:
+            return self.user_names.get(adjustment.account_id)
+        return adjustment.decision.name or None if adjustment.decision else None
 
     @property
     def walk_ins(self) -> int:
@@ -228,5 +258,6 @@ class NightReport(msgspec.Struct, frozen=True, kw_only=True):
             open_shifts=sum(shift.takings is None for shift in shifts),
             pending_voids=sum(shift.pending_voids for shift in shifts),
             shift_conflicts=sum(shift.conflicts for shift in shifts),
+            closed_without_device=sum(shift.is_closed_without_device for shift in shifts),
             unsent_scans=sum(device.unsent_scans for device in self.devices),
         )

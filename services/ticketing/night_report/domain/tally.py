@@ -5,11 +5,12 @@ whatever happens to its order. The entries of an open shift are ignored, so that
 what its cashier is about to count.
 """
 
+import heapq
 from collections import Counter, defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Final, get_args
 
-from services.ticketing.box_office.domain.entries import PAYMENTS, Entry
+from services.ticketing.box_office.domain.entries import PAYMENTS, Entry, VoidState
 from services.ticketing.box_office.domain.shifts import Shift
 from services.ticketing.core.domain import channels, table_bookings
 from services.ticketing.core.domain.bookings import online_revenue, sales_of
@@ -17,8 +18,11 @@ from services.ticketing.core.domain.orders import Order, Ticket, has_entered
 from services.ticketing.core.domain.zones import TableBooking
 from services.ticketing.guest_hosts.domain import Host, name_key
 from services.ticketing.night_report.domain.report import (
+    MAX_ADJUSTMENTS,
     ONLINE_TENDER,
     AddOnRow,
+    Adjustment,
+    AdjustmentKind,
     ChannelRow,
     HostRow,
     Item,
@@ -32,6 +36,11 @@ from services.ticketing.night_report.domain.report import (
 )
 
 CHANNELS: Final = (channels.ONLINE, channels.DOOR, channels.GUEST_LIST, channels.IMPORTED)
+VOID_KINDS: Final[Mapping[VoidState, AdjustmentKind]] = {
+    "approved": "void",
+    "pending": "pending-void",
+    "rejected": "rejected-void",
+}
 
 
 class Tally:
@@ -40,6 +49,8 @@ class Tally:
     def __init__(self, shifts: Sequence[Shift], hosts: Sequence[Host]) -> None:
         self._shifts = shifts
         self._counted_ids = {shift.shift_id for shift in shifts if shift.is_closed}
+        self._cashiers = {shift.shift_id: shift.cashier for shift in shifts}
+        self._adjustments: list[Adjustment] = []
         self._host_names = {name_key(host.name): host.name for host in hosts}
         self._allowances = {name_key(host.name): host.allowance for host in hosts}
         self._lines: defaultdict[Item, Counter[str]] = defaultdict(Counter)
@@ -90,6 +101,8 @@ class Tally:
 
     def add_entry(self, entry: Entry) -> None:
         """Add a payment of a counted shift, or subtract one that was voided."""
+        if entry.shift_id in self._counted_ids and (entry.kind == "movement" or entry.void_state):
+            self._adjustments.append(_adjustment(entry, self._cashiers[entry.shift_id]))
         is_void = entry.void_state == "approved"
         kind = entry.target_kind if is_void else entry.kind
         if kind not in PAYMENTS:
@@ -129,11 +142,13 @@ class Tally:
             for item, figures in self._lines.items()
             if any(figures.values())
         ]
+        largest = heapq.nlargest(MAX_ADJUSTMENTS, self._adjustments, key=lambda row: row.amount)
         return Sales(
             channels=self._channel_rows(lines),
             lines=sorted(lines, key=_line_position),
             add_ons=self._add_on_rows(),
             shifts=list(map(_shift_row, self._shifts)),
+            adjustments=sorted(largest, key=lambda row: row.at),
             tables=self._table_rows(),
             hosts=self._host_rows(),
         )
@@ -200,6 +215,18 @@ class Tally:
         ]
 
 
+def _adjustment(entry: Entry, cashier: str) -> Adjustment:
+    movement: AdjustmentKind = "paid-out" if entry.amount < 0 else "paid-in"
+    return Adjustment(
+        kind=VOID_KINDS[entry.void_state] if entry.void_state else movement,
+        at=entry.at,
+        cashier=cashier,
+        amount=abs(entry.amount),
+        reason=entry.reason,
+        decision=entry.decision,
+    )
+
+
 def _is_checked_in(ticket: Ticket) -> bool:
     """Return whether a ticket's holder came in. An offline device can admit a revoked ticket."""
     return ticket.used_at is not None or has_entered(ticket)
@@ -236,6 +263,7 @@ def takings_of(shift: Shift) -> Takings | None:
     totals = shift.totals
     return Takings(
         tickets=totals.tickets,
+        free_tickets=totals.free_tickets,
         cash=totals.cash_sales + totals.cash_balances,
         card=totals.card_sales + totals.card_balances,
         voided=totals.voided,
@@ -258,5 +286,6 @@ def _shift_row(shift: Shift) -> ShiftRow:
         pending_voids=shift.totals.pending_voids,
         conflicts=shift.totals.conflicts,
         counted_at=shift.count.at if shift.count else None,
+        is_closed_without_device=bool(shift.count and shift.count.is_by_organizer),
         takings=takings_of(shift),
     )

@@ -43,6 +43,7 @@ def sections_of(report: NightReport, language: str) -> list[Section]:
         layout.lines(),
         layout.shifts(),
         layout.drawers(),
+        layout.adjustments(),
         layout.tables(),
         layout.add_ons(),
         layout.hosts(),
@@ -58,8 +59,9 @@ def _amounts(*values: int | None) -> list[Cell]:
 
 def _shift_cells(takings: Takings | None) -> Row:
     if takings is None:
-        return [None] * 4
-    return [takings.tickets, *_amounts(takings.cash, takings.card, takings.voided)]
+        return [None] * 5
+    amounts = _amounts(takings.cash, takings.card, takings.voided)
+    return [takings.tickets, takings.free_tickets, *amounts]
 
 
 def _drawer_cells(takings: Takings) -> Row:
@@ -155,7 +157,10 @@ class _Layout:
             )
             for row in self._sales.shifts
         ]
-        columns = ("cashier", "device", "opened", "closed", "tickets", "cash", "card", "voided")
+        columns = (
+            *("cashier", "device", "opened", "closed"),
+            *("tickets", "free-tickets", "cash", "card", "voided"),
+        )
         total = [None, None, None, *_shift_cells(self._sales.takings)]
         return self._section("shifts", columns, rows, total)
 
@@ -168,6 +173,17 @@ class _Layout:
         )
         total = _drawer_cells(self._sales.takings or Takings())
         return self._section("drawers", columns, rows, total)
+
+    def adjustments(self) -> Section:
+        rows = [
+            (
+                *(row.reason, self._labels[row.kind], row.at, row.cashier),
+                *(self._report.decided_by(row), Amount(row.amount)),
+            )
+            for row in self._sales.adjustments
+        ]
+        columns = ("reason", "kind", "time", "cashier", "decided-by", "amount")
+        return self._section("adjustments", columns, rows)
 
     def tables(self) -> Section:
         rows = [

@@ -8,6 +8,8 @@ from services.ticketing.core.domain.events import venue_zone
 from services.ticketing.core.domain.money import major
 from services.ticketing.door.http.organizer_schemas import DoorArrivals
 from services.ticketing.night_report.domain.report import (
+    MAX_ADJUSTMENTS,
+    AdjustmentKind,
     DeviceRow,
     Line,
     LineKind,
@@ -79,6 +81,7 @@ class NightTakingsView(View, frozen=True, kw_only=True):
     """The money of counted shifts."""
 
     tickets: Annotated[int, about("Number of tickets sold and not voided.")]
+    free_tickets: Annotated[int, about("How many of these tickets were given for free.")]
     cash: Annotated[float, about("Tickets and table balances paid in cash, after voids.")]
     card: Annotated[float, about("The same for the organizer's card terminal.")]
     voided: Annotated[float, about("Amount of the approved voids.")]
@@ -99,7 +102,19 @@ class NightShiftView(View, frozen=True, kw_only=True):
     device_name: Annotated[str, about("Name of the device. Empty after 90 days.")]
     opened_at: Annotated[Timestamp, about("Start of the shift.")]
     counted_at: Annotated[Timestamp | None, about("Time of the count, if there was one.")] = None
+    is_closed_without_device: Annotated[bool, about("Whether sales may not have been uploaded.")]
     takings: Annotated[NightTakingsView | None, about("Absent until the count.")] = None
+
+
+class NightAdjustmentView(View, frozen=True, kw_only=True):
+    """A cash movement or a void of a counted shift."""
+
+    kind: Annotated[AdjustmentKind, about("What happened. A `void` was approved.")]
+    at: Annotated[Timestamp, about("When the cashier recorded it.")]
+    cashier: Annotated[str, about("Name of the cashier. Empty after 90 days.")]
+    amount: Annotated[float, about("The cash that was moved, or the payment of a void.")]
+    reason: Annotated[str, about("The cashier's reason, if any. Empty after 90 days.")]
+    decided_by: Annotated[str | None, about("Name of the person who decided the void.")] = None
 
 
 class NightTableView(View, frozen=True, kw_only=True):
@@ -132,6 +147,7 @@ class NightDeviceView(View, frozen=True, kw_only=True):
     """The scan log of one device. Door sales are not scans."""
 
     id: Annotated[str | None, about("ID of the device. Absent for check-ins by accounts.")] = None
+    is_by_account: Annotated[bool, about("Whether accounts did this, without a device.")]
     name: Annotated[str | None, about("Name of the device, unless it was deleted.")] = None
     scans: Annotated[int, about("Number of attempts to check a ticket in or out.")]
     rejected: Annotated[int, about("How many of the scans were rejected.")]
@@ -155,6 +171,7 @@ class NightReportView(View, frozen=True, kw_only=True):
     open_shifts: Annotated[int, about("Number of shifts whose money is not in the report yet.")]
     pending_voids: Annotated[int, about("Number of voids that wait for a decision.")]
     shift_conflicts: Annotated[int, about("Number of shift entries with a conflict.")]
+    closed_without_device: Annotated[int, about("Number of shifts closed without their device.")]
     unsent_scans: Annotated[int, about("Number of scans that devices last reported as unsent.")]
     revenue: Revenue
     headcount: Annotated[NightHeadcountView, about("The people of all channels.")]
@@ -166,6 +183,10 @@ class NightReportView(View, frozen=True, kw_only=True):
     lines: Annotated[list[NightLineView], about("Sales by price.")]
     add_ons: Annotated[list[NightAddOnView], about("The add-ons that were sold.")]
     shifts: Annotated[list[NightShiftView], about("The shifts, oldest first.")]
+    adjustments: Annotated[
+        list[NightAdjustmentView],
+        about(f"The {MAX_ADJUSTMENTS} largest cash movements and voids, oldest first."),
+    ]
     tables: Annotated[list[NightTableView], about("The table bookings, by zone and table.")]
     hosts: Annotated[list[NightHostView], about("Use of the guest list by host.")]
     arrivals: Annotated[list[DoorArrivals], about("Entries for each 15 minutes that had any.")]
@@ -187,6 +208,7 @@ def report_view(event_id: str, report: NightReport) -> NightReportView:
         open_shifts=caveats.open_shifts,
         pending_voids=caveats.pending_voids,
         shift_conflicts=caveats.shift_conflicts,
+        closed_without_device=caveats.closed_without_device,
         unsent_scans=caveats.unsent_scans,
         revenue=major(sales.revenue, currency),
         headcount=NightHeadcountView(
@@ -221,6 +243,17 @@ def report_view(event_id: str, report: NightReport) -> NightReportView:
             for row in sales.add_ons
         ],
         shifts=[_shift_view(row, currency) for row in sales.shifts],
+        adjustments=[
+            NightAdjustmentView(
+                kind=row.kind,
+                at=instant_text(row.at),
+                cashier=row.cashier,
+                amount=major(row.amount, currency),
+                reason=row.reason,
+                decided_by=report.decided_by(row),
+            )
+            for row in sales.adjustments
+        ],
         tables=[_table_view(row, currency) for row in sales.tables],
         hosts=[
             NightHostView(
@@ -252,6 +285,7 @@ def _takings_view(takings: Takings | None, currency: str) -> NightTakingsView | 
         return None
     return NightTakingsView(
         tickets=takings.tickets,
+        free_tickets=takings.free_tickets,
         cash=major(takings.cash, currency),
         card=major(takings.card, currency),
         voided=major(takings.voided, currency),
@@ -272,6 +306,7 @@ def _shift_view(row: ShiftRow, currency: str) -> NightShiftView:
         device_name=row.device_name,
         opened_at=instant_text(row.opened_at),
         counted_at=instant_text(row.counted_at) if row.counted_at else None,
+        is_closed_without_device=row.is_closed_without_device,
         takings=_takings_view(row.takings, currency),
     )
 
@@ -294,6 +329,7 @@ def _table_view(row: TableRow, currency: str) -> NightTableView:
 def _device_view(row: DeviceRow) -> NightDeviceView:
     return NightDeviceView(
         id=row.id,
+        is_by_account=row.id is None,
         name=row.name,
         scans=row.scans,
         rejected=row.rejected,

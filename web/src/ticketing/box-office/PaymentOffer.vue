@@ -36,7 +36,12 @@ watch(
 </script>
 
 <template>
-  <button v-if="offer && outcome.ticket" type="button" class="button" @click="emit('ticket', { ticketId: outcome.ticket.id, typeId: offer.typeId })">
+  <button
+    v-if="offer && outcome.ticket"
+    type="button"
+    class="button"
+    @click="emit('ticket', { ticketId: outcome.ticket.id, typeId: offer.typeId })"
+  >
     {{ t("till.offer", { name: typeName(offer.name), price: formatMinor(offer.price, state) }) }}
   </button>
   <button v-if="balance" type="button" class="button" @click="emit('balance', balance)">

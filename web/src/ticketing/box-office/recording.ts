@@ -73,7 +73,12 @@ export function closeShift(counted: number): Promise<void> {
 }
 
 /** Sells tickets. Without the server, only the allotment and a late guest's place can be sold. */
-export function sell(lines: SaleLine[], tender: Tender, reason?: string, guest?: LateGuest): Promise<StoredEntry> {
+export function sell(
+  lines: SaleLine[],
+  tender: Tender,
+  reason?: string,
+  guest?: LateGuest,
+): Promise<StoredEntry> {
   return withOpenShift(async (context) => {
     const { device, till } = context;
     const { time } = readClock(device.clock);
@@ -84,7 +89,13 @@ export function sell(lines: SaleLine[], tender: Tender, reason?: string, guest?:
     const isInAllotment = lines.every((line) =>
       offers.some(({ typeId, allotment }) => typeId === line.typeId && allotment >= line.quantity),
     );
-    const sale = { kind: "sale", lines, tender, reason, replacesTicketId: guest?.ticketId } as const;
+    const sale = {
+      kind: "sale",
+      lines,
+      tender,
+      reason,
+      replacesTicketId: guest?.ticketId,
+    } as const;
     return pay(context, newEntry(context, sale), isInAllotment);
   });
 }

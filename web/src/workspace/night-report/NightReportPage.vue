@@ -24,7 +24,8 @@ function describeShift(shift: NightReport["shifts"][number], timeZone: string): 
   const times = [shift.openedAt, shift.countedAt].flatMap((time) =>
     time ? [formatVenueTime(time, timeZone)] : [],
   );
-  return [shift.deviceName, times.join(" – ")].filter(Boolean).join(" · ");
+  const closing = shift.isClosedWithoutDevice && t("boxOffice.closedInWorkspace");
+  return [shift.deviceName, times.join(" – "), closing].filter(Boolean).join(" · ");
 }
 </script>
 
@@ -79,6 +80,7 @@ function describeShift(shift: NightReport["shifts"][number], timeZone: string): 
           />
         </div>
       </section>
+      <ReportTable :table="tables.adjustmentTable(data)" />
       <ReportTable :table="tables.priceTable(data)" />
       <ReportTable :table="tables.bookingTable(data)" />
       <div v-if="data.addOns.length || data.hosts.length" class="pair">

@@ -3,6 +3,7 @@
 import { computed } from "vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
+import { differenceHint } from "@/workspace/night-report/difference";
 import type { NightReport } from "@/workspace/night-report/queries";
 import { formatCount } from "@/workspace/reports/numbers";
 
@@ -10,7 +11,7 @@ const { report } = defineProps<{ report: NightReport }>();
 
 const amount = (value: number) => formatMoney(value, report.currency);
 const warnings = computed(() =>
-  (["openShifts", "pendingVoids", "unsentScans", "shiftConflicts"] as const)
+  (["openShifts", "pendingVoids", "unsentScans", "shiftConflicts", "closedWithoutDevice"] as const)
     .filter((name) => report[name])
     .map((name) => t(`nightReport.${name}`, { count: report[name] })),
 );
@@ -42,13 +43,7 @@ const warnings = computed(() =>
         <dd class="value" :class="{ differs: report.takings.difference }">
           {{ amount(report.takings.difference) }}
         </dd>
-        <dd class="quiet">
-          {{
-            t("nightReport.differenceHint", {
-              count: report.shifts.filter(({ takings }) => takings?.difference).length,
-            })
-          }}
-        </dd>
+        <dd class="quiet">{{ differenceHint(report) }}</dd>
       </div>
     </template>
   </dl>

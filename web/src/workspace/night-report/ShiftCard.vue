@@ -59,6 +59,10 @@ const SUMS = new Set(["expected", "counted", "difference"]);
           <dt>{{ t("reports.ticketsSold") }}</dt>
           <dd>{{ formatCount(takings.tickets) }}</dd>
         </div>
+        <div>
+          <dt>{{ t("nightReport.freeTickets") }}</dt>
+          <dd>{{ formatCount(takings.freeTickets) }}</dd>
+        </div>
       </dl>
     </template>
   </div>

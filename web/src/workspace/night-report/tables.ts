@@ -86,6 +86,31 @@ export function priceTable(report: NightReport): Table {
   };
 }
 
+const ADJUSTMENTS = {
+  "paid-in": "nightReport.paidIn",
+  "paid-out": "nightReport.paidOut",
+  void: "till.void.approved",
+  "pending-void": "till.void.pending",
+  "rejected-void": "till.void.rejected",
+} as const;
+
+export function adjustmentTable(report: NightReport): Table {
+  const amount = amountsOf(report);
+  return {
+    title: "nightReport.adjustments",
+    columns: ["till.reason", "nightReport.amount", "nightReport.decidedBy"],
+    rows: report.adjustments.map((row) => ({
+      name: row.reason || NO_VALUE,
+      detail: joined(
+        t(ADJUSTMENTS[row.kind]),
+        row.cashier,
+        formatVenueTime(row.at, report.timeZone),
+      ),
+      values: [amount(row.amount), row.decidedBy ?? NO_VALUE],
+    })),
+  };
+}
+
 export function addOnTable(report: NightReport): Table {
   const amount = amountsOf(report);
   return {
@@ -149,7 +174,7 @@ export function deviceTable(report: NightReport): Table {
     title: "nightReport.devices",
     columns: ["nightReport.device", ...counts.map((name) => `nightReport.${name}` as const)],
     rows: report.devices.map((row) => ({
-      name: row.name ?? t(row.id ? "nightReport.removedDevice" : "door.byAccount"),
+      name: row.name ?? t(row.isByAccount ? "nightReport.byAccount" : "nightReport.removedDevice"),
       detail: row.lastSeenAt
         ? t("door.lastSeen", { time: formatVenueTime(row.lastSeenAt, report.timeZone) })
         : "",
