@@ -129,7 +129,7 @@ class Cashiers:
 
     async def void(self) -> None:
         """Void a sale, perhaps after its event has moved or was cancelled."""
-        drawers = [drawer for drawer in self.drawers if drawer.sales]
+        drawers = [drawer for drawer in self.drawers if drawer.sales and drawer.counted is None]
         drawer = self._simulation.random.choice(drawers) if drawers else await self.sell()
         sale = drawer.sales.pop()
         void = self._report(drawer, "void", target_id=sale.id, reason="Wrong tender")

@@ -69,10 +69,6 @@ class MongoShifts:
             {"_id": shift.id}, update, upsert=True, session=mongo.session()
         )
 
-    async def set_device(self, shift: Shift, device_id: str) -> None:
-        """Record that another device works a shift."""
-        await self._shifts.update_one({"_id": shift.id}, {"$set": {"deviceId": device_id}})
-
     async def list_by_event(self, event_id: str, window: Window | None = None) -> Sequence[Shift]:
         """Return an event's shifts, oldest first. With a window, up to ``limit + 1`` of them."""
         window = window or Window(MAX_DEVICES * MAX_SHIFTS_PER_DEVICE, 0)
@@ -109,6 +105,10 @@ class MongoShifts:
         update = merge_update(entry, to_document(entry))
         await self._entries.update_one({"_id": entry.id}, update, session=mongo.session())
 
+    async def delete_entry(self, entry: Entry) -> None:
+        """Delete an entry."""
+        await self._entries.delete_one({"_id": entry.id}, session=mongo.session())
+
     async def page_entries(self, shift: Shift, window: Window) -> Sequence[Entry]:
         """Return up to ``window.limit + 1`` entries of a shift, oldest first."""
         query = {"eventId": shift.event_id, "shiftId": shift.shift_id}
@@ -130,6 +130,7 @@ class MongoShifts:
             "shiftId": payment.shift_id,
             "$or": [{"kind": "abandon"}, IS_VOID],
             "decision.isApproved": {"$ne": False},
+            "isDisregarded": None,
         }
         return await self._entries.find_one(query, {"_id": 1}, session=mongo.session()) is not None
 

@@ -35,6 +35,7 @@ def build(
 ) -> BoxOffice:
     """Build the use cases for selling devices and for their organizer."""
     shifts = MongoShifts(core.database)
+    devices = MongoDevices(core.database)
     shift_writer = ShiftWriter(shifts=shifts, journal=MongoJournal(core.database))
     ticket_sales = TicketSales(
         events=core.events,
@@ -52,7 +53,7 @@ def build(
         ticket_types=core.ticket_types,
         allotments=core.allotments,
         stock=core.stock,
-        devices=MongoDevices(core.database),
+        devices=devices,
         door_settings=MongoDoorSettings(core.database),
         shifts=shifts,
         restrictions=core.restrictions,
@@ -61,6 +62,7 @@ def build(
     )
     voids = Voids(
         events=core.events,
+        devices=devices,
         shifts=shifts,
         shift_writer=shift_writer,
         ticket_sales=ticket_sales,
@@ -72,6 +74,7 @@ def build(
     use_cases = BoxOfficeUseCases(
         states=DeviceStates(
             ticket_types=core.ticket_types,
+            devices=devices,
             shifts=shifts,
             allotments=allotments,
             voids=voids,
@@ -90,6 +93,7 @@ def build(
             events=core.events,
             ticket_types=core.ticket_types,
             ticket_type_writer=ticket_type_writer,
+            devices=devices,
             shifts=shifts,
             shift_writer=shift_writer,
             outbox=core.outbox,

@@ -31,6 +31,7 @@ class Till:
     headers: dict[str, str]
     type_id: str
     shift_id: str = field(default_factory=new_id)
+    opening: dict[str, Any] = field(default_factory=dict)
 
     async def post(self, path: str, **body: Any) -> httpx.Response:
         path = path if path.startswith("/") else f"/door/box-office/{path}"
@@ -118,7 +119,8 @@ class BoxOffice:
     async def till(self, kind: str = "scanner") -> Till:
         """Pair a selling device, and open its shift."""
         till = await self.device(kind, can_sell=True)
-        assert await till.upload(till.entry("open", cashier="Ada", amount=FLOAT)) == ["stored"]
+        till.opening = till.entry("open", cashier="Ada", amount=FLOAT)
+        assert await till.upload(till.opening) == ["stored"]
         return till
 
     async def shifts(self) -> Any:

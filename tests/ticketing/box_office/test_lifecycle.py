@@ -179,6 +179,7 @@ async def test_phone_that_is_paired_again_continues_its_shift_with_a_new_allotme
     paired = await night.device("lead", can_sell=True)
     paired.shift_id = till.shift_id
 
+    assert await paired.upload(till.opening) == ["duplicate"]
     assert await paired.allotment() == 5
     assert (await paired.decide(void_id)).json()["code"] == "own-void"
 

@@ -55,7 +55,7 @@ async def test_type_is_sold_at_two_prices_and_another_price_is_rejected(night: N
     await till.sell(1, 1_500)
     await till.sell(1, 0, tender="free")
     uploads = [till.sale(2, 1_000, deviceTime=an_hour_ago), till.sale(1, 1_000)]
-    assert await till.upload(*uploads) == ["stored", "wrong-price"]
+    assert await till.upload(*uploads) == ["backdated", "wrong-price"]
 
     first, last = (await till.sync())["offers"][0]["prices"]
     assert (first["amount"], last) == (1_000, {"amount": 1_500})
@@ -158,7 +158,7 @@ async def test_allotment_is_not_sold_online_and_returns_when_the_device_is_revok
     assert await night.stock() == (6, 0, 0)
 
 
-async def test_revoked_device_uploads_money_but_takes_no_ticket(night: Night) -> None:
+async def test_sale_of_a_revoked_device_is_shown_but_takes_no_ticket(night: Night) -> None:
     till = await night.till()
     await night.call("DELETE", f"door/devices/{till.id}")
 
@@ -166,7 +166,8 @@ async def test_revoked_device_uploads_money_but_takes_no_ticket(night: Night) ->
     assert await till.upload(till.sale(50)) == ["revoked-device"]
 
     shift = await night.call("POST", f"box-office/shifts/{till.shift_id}/count", counted=850)
-    assert (shift["result"]["difference"]["amount"], await night.orders()) == (0, [])
+    amounts = [shift["result"][name]["amount"] for name in ("difference", "disregardedCash")]
+    assert (amounts, await night.orders()) == ([750, 750], [])
 
 
 async def test_only_a_selling_device_sells_and_only_its_own_event(

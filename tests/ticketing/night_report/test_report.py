@@ -248,6 +248,7 @@ async def test_cash_matches_the_drawer_despite_conflicts_and_a_cancellation(nigh
     ]
     await till.void(await till.sell(1))
     await till.close(52_200)
+    assert await till.upload(till.sale(2)) == ["over-allotment"]
     await night.call("DELETE", f"door/devices/{till.id}")
     assert await till.upload(till.sale(2)) == ["revoked-device"]
     await night.sale.cancel_or_delete()
@@ -257,7 +258,7 @@ async def test_cash_matches_the_drawer_despite_conflicts_and_a_cancellation(nigh
     assert values(report["takings"], *DRAWER) == (100, 452, 0, 0, 552, 522, -30, 30)
     assert {"tender": "cash", "revenue": 452} in report["tenders"]
     assert report["tables"][0]["balancePaid"] == 400
-    assert values(report, "pendingVoids", "shiftConflicts") == (1, 3)
+    assert values(report, "pendingVoids", "shiftConflicts") == (1, 4)
 
 
 async def test_report_shows_what_a_matching_drawer_can_hide(night: Night) -> None:

@@ -253,6 +253,17 @@ describe("the sync", () => {
     await expect(sell(1)).rejects.toMatchObject({ code: "no-allotment" });
   });
 
+  it("opens no shift that the server would not store, also after a new pairing", async () => {
+    for (let shifts = 1; shifts < 25; shifts++) {
+      await tab.closeShift(0);
+      await tab.openShift("Ada", 0);
+    }
+    await tab.closeShift(0);
+    await pair();
+
+    await expect(tab.openShift("Ada", 0)).rejects.toMatchObject({ code: "shift-limit" });
+  });
+
   it("ends a shift that the organizer has counted", async () => {
     const id = (await tab.readTill("event"))?.shift?.id ?? "";
     await expect(tab.openShift("Bea", 0)).rejects.toMatchObject({ code: "already-open" });

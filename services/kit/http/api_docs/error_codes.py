@@ -137,6 +137,7 @@ MEANINGS: Final = {
     "order-claimed": "An account has taken over the guest order. Sign in to see it.",
     "not-resellable": "The ticket is used, invalid, disputed or has no payment to refund.",
     "not-sold-out": "Tickets of this type can still be bought, or are only in unpaid orders.",
+    "own-device": "The team member who added a selling device cannot approve its voids.",
     "own-hold": "An unpaid order of the same buyer holds the tickets. Pay or cancel it.",
     "own-transfer": "The sender of a transfer cannot accept it.",
     "own-void": "A void cannot be decided on the device that requested it.",

@@ -16,6 +16,7 @@ from services.ticketing.box_office.storage import MongoShifts
 from services.ticketing.core.application.ports import TicketTypes
 from services.ticketing.core.domain.ticket_types import TicketType
 from services.ticketing.door.application.sessions import DeviceSession
+from services.ticketing.door.storage.devices import MongoDevices
 
 
 class Offer(msgspec.Struct, frozen=True, kw_only=True):
@@ -58,6 +59,7 @@ class DeviceStates:
     """Reads a device's state, after adjusting its allotments."""
 
     ticket_types: TicketTypes
+    devices: MongoDevices
     shifts: MongoShifts
     allotments: DeviceAllotments
     voids: Voids
@@ -80,8 +82,8 @@ class DeviceStates:
         offers: Sequence[Offer] = ()
         if device.can_sell:
             shift = await self.shifts.get(device.event_id, shift_id) if shift_id else None
-            if shift is not None and not shift.is_closed and shift.device_id != device.id:
-                await self.shifts.set_device(shift, device.id)
+            if shift is not None and shift.device_id != device.id:
+                shift = None
             if not has_unsent_entries:
                 await self.allotments.adjust(device, event)
             offers = await self._offers(session)
@@ -94,6 +96,18 @@ class DeviceStates:
             voids=await self.shifts.list_voids(shift) if shift else (),
             decidable_voids=await self.voids.list_decidable(session),
         )
+
+    async def report(
+        self, session: DeviceSession, shift_id: str | None, unsent_entries: int
+    ) -> DeviceState:
+        """Sync a device that states the length of its queue, and record that contact."""
+        state = await self.sync(session, shift_id, has_unsent_entries=unsent_entries > 0)
+        if session.device.can_sell:
+            allotment = sum(offer.allotment for offer in state.offers)
+            await self.devices.record_entry_sync(
+                session.device.id, session.now, unsent_entries=unsent_entries, allotment=allotment
+            )
+        return state
 
     async def _offers(self, session: DeviceSession) -> Sequence[Offer]:
         types = await self.ticket_types.list_by_event(session.device.event_id)

@@ -16,7 +16,7 @@ from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.box_office.application.shift_writer import ShiftWriter
 from services.ticketing.box_office.domain import prices
 from services.ticketing.box_office.domain.entries import Entry, row_id
-from services.ticketing.box_office.domain.shifts import Shift
+from services.ticketing.box_office.domain.shifts import DeviceContact, Shift
 from services.ticketing.box_office.storage import MongoShifts
 from services.ticketing.catalog.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.core.application.event_replica import get_event, lock_own_event
@@ -24,6 +24,7 @@ from services.ticketing.core.application.ports import Events, TicketTypes
 from services.ticketing.core.domain import money
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.ticket_types import DoorPrice, TicketType
+from services.ticketing.door.storage.devices import MongoDevices
 
 
 class PriceRequest(NamedTuple):
@@ -44,6 +45,7 @@ class BoxOfficeManagement:
     events: Events
     ticket_types: TicketTypes
     ticket_type_writer: TicketTypeWriter
+    devices: MongoDevices
     shifts: MongoShifts
     shift_writer: ShiftWriter
     outbox: Outbox
@@ -132,9 +134,20 @@ class BoxOfficeManagement:
             await audit.record_team_action(
                 self.outbox, caller, "shift.close", shift_id, event_id=event_id
             )
-            return await self.shift_writer.append(shift, self._count_entry(shift, amount))
+            entry = self._count_entry(shift, amount)
+            return await self.shift_writer.append(shift, entry, await self._last_contact(shift))
 
         return await self.transaction(work)
+
+    async def _last_contact(self, shift: Shift) -> DeviceContact:
+        device = await self.devices.get(shift.event_id, shift.device_id)
+        if device is None:
+            return DeviceContact()
+        return DeviceContact(
+            last_seen_at=device.last_seen_at,
+            unsent_entries=device.unsent_entries,
+            allotment=device.allotment,
+        )
 
     def _count_entry(self, shift: Shift, amount: int) -> Entry:
         entry_id = str(uuid.uuid4())

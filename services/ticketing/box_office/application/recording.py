@@ -23,6 +23,7 @@ from services.ticketing.box_office.domain.entries import (
     Tender,
     row_id,
 )
+from services.ticketing.box_office.domain.prices import PRICE_GRACE
 from services.ticketing.box_office.domain.shifts import MAX_ENTRIES, MAX_SHIFTS_PER_DEVICE, Shift
 from services.ticketing.box_office.storage import MongoShifts
 from services.ticketing.core.domain.ticket_types import currency_of
@@ -38,6 +39,8 @@ ENTRIES = Counter(
     ["kind", "outcome"],
 )
 AUDITED_KINDS = {"open": "shift.open", "close": "shift.close"}
+# The entries that can lower the expected cash.
+ADJUSTMENTS = frozenset({"movement", "void", "abandon"})
 
 
 class EntryReport(msgspec.Struct, frozen=True, kw_only=True):
@@ -87,6 +90,7 @@ class EntryRecorder:
 
         Raises:
             UnauthenticatedError: the device is revoked or expired.
+            ForbiddenError: another device works the shift.
             InvalidError: the entry is no payment, or its ID belongs to another entry.
             NotFoundError: the event has no such table booking.
             ConflictError: the shift is closed, or the payment is not possible.
@@ -107,6 +111,8 @@ class EntryRecorder:
         if stored is not None:
             return None
         shift = await self._shift(session, entry)
+        if shift.device_id != session.device.id:
+            raise ForbiddenError("shiftId: another device works this shift", field="shiftId")
         if shift.is_closed:
             message = "shiftId: the shift is closed"
             raise ConflictError(message, code="shift-closed", field="shiftId")
@@ -120,7 +126,7 @@ class EntryRecorder:
     async def upload(
         self, session: DeviceSession, reports: Sequence[EntryReport | EntryResult], device_time: int
     ) -> Sequence[EntryResult]:
-        """Store each entry in its own transaction. The money has moved, so all of them count.
+        """Store each entry in its own transaction. The money has moved, so none is rejected.
 
         Args:
             session: the device, which may be revoked or expired.
@@ -151,23 +157,26 @@ class EntryRecorder:
 
     async def _store(self, session: DeviceSession, entry: Entry) -> Entry | None:
         """Return the new entry, or None if it is already stored."""
-        if await self.shifts.get_entry(entry.event_id, entry.entry_id) is not None:
+        stored = await self.shifts.get_entry(entry.event_id, entry.entry_id)
+        if stored is not None and stored.shift_id != entry.shift_id:
             return None
-        shift = await self._shift(session, entry)
-        device_problem = session.upload_problem(entry.at)
-        if entry.target_id is not None:
-            entry = await self._with_target(entry, entry.target_id)
-        elif entry.kind == "open" and shift.is_opened:
-            entry = replace(entry, conflict="already-open")
-        elif device_problem is not None:
-            # The phone may be stolen, so its payments count but change no ticket and no table.
-            entry = replace(entry, order_id=None)
-        elif entry.kind == "sale":
-            entry = await self.ticket_sales.record(session, entry)
-        elif entry.kind == "balance":
-            entry = await self.table_balances.record(entry)
-        entry = entry.with_conflict(device_problem)
-        entry = entry.with_conflict("shift-closed" if shift.is_closed else None)
+        shift = await self._shift(session, entry, is_new=stored is None)
+        distrust: EntryConflict | None = session.upload_problem(entry.at)
+        if distrust is None and shift.device_id != session.device.id:
+            if shift.is_continued_by(entry):
+                shift = replace(shift, device_id=session.device.id)
+                await self.shifts.save(shift)
+            else:
+                distrust = "other-device"
+        if stored is not None:
+            if distrust or not stored.is_disregarded or stored.conflict == "shift-closed":
+                return None
+            # The organizer has paired the phone again, and thereby accepted what it had uploaded.
+            shift = await self.shift_writer.remove(shift, stored)
+        if distrust is None:
+            entry = await self._apply(session, shift, entry)
+        else:
+            entry = entry.disregarded(distrust)
         await self.shift_writer.append(shift, entry)
         if entry.kind in AUDITED_KINDS and entry.conflict is None:
             action = AUDITED_KINDS[entry.kind]
@@ -175,6 +184,22 @@ class EntryRecorder:
                 self.outbox, device_entry(session.device, session.event, action, shift.shift_id)
             )
         return entry
+
+    async def _apply(self, session: DeviceSession, shift: Shift, entry: Entry) -> Entry:
+        """Apply an entry of the device that works the shift, and return it with its conflict."""
+        if shift.is_closed and entry.kind in ADJUSTMENTS:
+            # The count has revealed the difference, so this entry could be made to match it.
+            return entry.disregarded("shift-closed")
+        if entry.target_id is not None:
+            entry = await self._with_target(entry, entry.target_id)
+        elif entry.kind == "open" and shift.is_opened:
+            entry = replace(entry, conflict="already-open")
+        elif entry.kind == "sale":
+            entry = await self.ticket_sales.record(session, entry)
+            entry = entry.with_conflict(_dating_problem(session, shift, entry))
+        elif entry.kind == "balance":
+            entry = await self.table_balances.record(entry)
+        return entry.with_conflict("shift-closed" if shift.is_closed else None)
 
     async def _with_target(self, void: Entry, target_id: str) -> Entry:
         """Return a void with its payment. An abandoned payment that was stored needs a lead too."""
@@ -184,22 +209,24 @@ class EntryRecorder:
         if payment is None or payment.kind not in PAYMENTS or payment.shift_id != void.shift_id:
             message = "targetId: expected the ID of a sale or a balance in this shift"
             raise InvalidError(message, field="targetId")
+        if payment.is_disregarded:
+            return void.disregarded(payment.conflict or "other-device")
         if await self.shifts.is_cancelled(payment):
             return replace(void, conflict="already-voided")
         return void.cancelling(payment)
 
-    async def _shift(self, session: DeviceSession, entry: Entry) -> Shift:
+    async def _shift(self, session: DeviceSession, entry: Entry, *, is_new: bool = True) -> Shift:
         """Return an entry's shift. Any entry can start one, in case a restore lost the first."""
         device = session.device
         shift = await self.shifts.get(entry.event_id, entry.shift_id)
         if shift is not None:
             is_first_count = entry.kind == "close" and not shift.is_closed
-            if shift.entry_count >= MAX_ENTRIES and not is_first_count:
+            if is_new and shift.entry_count >= MAX_ENTRIES and not is_first_count:
                 message = f"shiftId: a shift can have at most {MAX_ENTRIES} entries"
                 raise InvalidError(message, field="shiftId")
             return shift
         if await self.shifts.count_by_device(device.id) >= MAX_SHIFTS_PER_DEVICE:
-            message = f"shiftId: a device can have {MAX_SHIFTS_PER_DEVICE} shifts: pair it again"
+            message = f"shiftId: a device can have at most {MAX_SHIFTS_PER_DEVICE} shifts"
             raise InvalidError(message, field="shiftId")
         return Shift(
             id=row_id(entry.event_id, entry.shift_id),
@@ -217,6 +244,12 @@ class EntryRecorder:
 def _check_can_sell(session: DeviceSession) -> None:
     if not session.device.can_sell:
         raise ForbiddenError("this device is not a box office")
+
+
+def _dating_problem(session: DeviceSession, shift: Shift, sale: Entry) -> EntryConflict | None:
+    """Detect a sale that is dated before it can have happened, which could lower its price."""
+    earliest = max(shift.opened_at, session.device.entries_synced_at or shift.opened_at)
+    return "backdated" if sale.at < earliest - PRICE_GRACE else None
 
 
 def _new_entry(session: DeviceSession, report: EntryReport, at: datetime) -> Entry:

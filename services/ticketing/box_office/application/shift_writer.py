@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from services.ticketing.accounting.storage.journal import MongoJournal
 from services.ticketing.box_office.domain.entries import Entry
-from services.ticketing.box_office.domain.shifts import Shift, ledger_changes
+from services.ticketing.box_office.domain.shifts import DeviceContact, Shift, ledger_changes
 from services.ticketing.box_office.storage import MongoShifts
 
 
@@ -15,10 +15,17 @@ class ShiftWriter:
     shifts: MongoShifts
     journal: MongoJournal
 
-    async def append(self, shift: Shift, entry: Entry) -> Shift:
+    async def append(
+        self, shift: Shift, entry: Entry, device: DeviceContact | None = None
+    ) -> Shift:
         """Store a new entry, and return its shift as it is stored."""
         await self.shifts.insert_entry(entry)
-        return await self._save(shift, shift.with_entry(entry), entry.entry_id)
+        return await self._save(shift, shift.with_entry(entry, device), entry.entry_id)
+
+    async def remove(self, shift: Shift, disregarded: Entry) -> Shift:
+        """Delete a disregarded entry, so that it can be appended again. Return its shift."""
+        await self.shifts.delete_entry(disregarded)
+        return await self._save(shift, shift.without_entry(disregarded), disregarded.entry_id)
 
     async def decide(self, shift: Shift, pending: Entry, decided: Entry) -> None:
         """Store the decision on a void."""

@@ -20,6 +20,7 @@ from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Events
 from services.ticketing.door.application.device_audit import device_entry
 from services.ticketing.door.application.sessions import DeviceSession
+from services.ticketing.door.storage.devices import MongoDevices
 
 
 class PendingVoid(NamedTuple):
@@ -35,9 +36,11 @@ class Voids:
 
     Deciding raises `NotFoundError` for an unknown void, and `ConflictError` if the opposite has
     been decided. Methods with a caller raise `ForbiddenError` unless the caller created the event.
+    Approving raises it too if the deciding team member added the selling device.
     """
 
     events: Events
+    devices: MongoDevices
     shifts: MongoShifts
     shift_writer: ShiftWriter
     ticket_sales: TicketSales
@@ -122,12 +125,25 @@ class Voids:
             if void.decision.is_approved != decision.is_approved:
                 raise ConflictError(f"the void is already {void.void_state}", code="void-decided")
             return None
+        if decision.is_approved:
+            await self._check_independent(decision, void)
         await self.shift_writer.decide(shift, void, replace(void, decision=decision))
         if decision.is_approved and void.target_kind == "sale":
             await self.ticket_sales.void(void)
         elif decision.is_approved:
             await self.table_balances.void(void)
         return shift
+
+    async def _check_independent(self, decision: Decision, void: Entry) -> None:
+        """Check that the approver cannot be the cashier. The owner cannot steal its own money."""
+        if decision.user_id == void.organization_id:
+            return
+        payment = await self.shifts.get_entry(void.event_id, void.target_id or "") or void
+        for device_id in {void.device_id, payment.device_id}:
+            device = await self.devices.get(void.event_id, device_id or "")
+            if device is not None and device.responsible_id == decision.user_id:
+                message = "the member who added the selling device cannot approve its voids"
+                raise ForbiddenError(message, code="own-device")
 
     async def _check_seller(self, caller: Identity, event_id: str) -> None:
         event = await get_event(self.events, event_id, caller.user_id)

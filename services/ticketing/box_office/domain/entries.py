@@ -22,6 +22,8 @@ EntryConflict = Literal[
     "shift-closed",
     "revoked-device",
     "expired-device",
+    "other-device",
+    "backdated",
 ]
 
 PAYMENTS: Final[frozenset[EntryKind]] = frozenset({"sale", "balance"})
@@ -46,6 +48,8 @@ class Totals(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         tickets: the tickets that were sold, including `free_tickets`.
         voids: the number of approved voids.
         voided: the amount of the approved voids.
+        disregarded: the number of entries that are in no other sum.
+        disregarded_cash: the cash that these entries would have added to the drawer.
     """
 
     opening_float: int = 0
@@ -61,6 +65,8 @@ class Totals(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     voided: int = 0
     pending_voids: int = 0
     conflicts: int = 0
+    disregarded: int = 0
+    disregarded_cash: int = 0
 
     @property
     def cash(self) -> int:
@@ -107,6 +113,7 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         cashier: the name that the cashier entered to open the shift.
         target_id: the `entry_id` of the payment that a void or an abandon cancels.
         target_kind: the kind of that payment, if there is anything to decide.
+        is_disregarded: whether the entry is only listed, and changes no money, ticket or table.
     """
 
     id: str
@@ -130,6 +137,7 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     target_kind: EntryKind | None = None
     decision: Decision | None = None
     conflict: EntryConflict | None = None
+    is_disregarded: bool = False
 
     @property
     def void_state(self) -> VoidState | None:
@@ -143,6 +151,12 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     @property
     def effect(self) -> Totals:
         """What the entry adds to the totals of its shift."""
+        claimed = self._claimed_effect()
+        if self.is_disregarded:
+            return Totals(conflicts=1, disregarded=1, disregarded_cash=claimed.cash)
+        return claimed
+
+    def _claimed_effect(self) -> Totals:
         totals = Totals(conflicts=int(self.conflict is not None))
         if self.kind in PAYMENTS:
             return totals.plus(self._payment(self.kind))
@@ -167,6 +181,10 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def with_conflict(self, conflict: EntryConflict | None) -> "Entry":
         """Return a copy with a conflict, unless the entry already has one."""
         return msgspec.structs.replace(self, conflict=self.conflict or conflict)
+
+    def disregarded(self, conflict: EntryConflict) -> "Entry":
+        """Return a copy that is only listed."""
+        return msgspec.structs.replace(self, conflict=conflict, is_disregarded=True, order_id=None)
 
     def cancelling(self, payment: "Entry") -> "Entry":
         """Return a copy of a void that waits for a decision on a payment."""

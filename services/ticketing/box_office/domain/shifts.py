@@ -15,18 +15,28 @@ MAX_ENTRIES: Final = 20_000
 NAME_RETENTION: Final = timedelta(days=90)
 
 
+class DeviceContact(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """What a device last reported. It can have sold its `allotment` offline since then."""
+
+    last_seen_at: datetime | None = None
+    unsent_entries: int = 0
+    allotment: int = 0
+
+
 class Count(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """The cash count that closed a shift.
 
     Args:
         expected: the expected cash when the count arrived. Later entries do not change it.
         is_by_organizer: whether the count was entered in the workspace, not on the device.
+        device: for a count in the workspace, what was then known of the device.
     """
 
     counted: int
     expected: int
     at: datetime
     is_by_organizer: bool = False
+    device: DeviceContact | None = None
 
 
 class Shift(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -34,8 +44,10 @@ class Shift(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     Args:
         id: the row ID. See `entries.row_id`.
-        shift_id: the ID that the device generated. A device that knows it can add entries.
+        shift_id: the ID that the device generated.
         device_id: the device that works the shift. It changes if the phone is paired again.
+        opening_id: the ID of the device's first `open` entry. No response has it before the count,
+            so a device that uploads it is the same phone, paired again.
         is_opened: whether the entry with the cashier and the float has arrived.
         updated_at: when the last entry arrived.
     """
@@ -48,6 +60,7 @@ class Shift(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     device_name: str = ""
     currency: str
     cashier: str = ""
+    opening_id: str | None = None
     is_opened: bool = False
     opened_at: datetime
     updated_at: datetime
@@ -70,7 +83,11 @@ class Shift(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         """The counted minus the expected cash, or None before the count."""
         return None if self.count is None else self.count.counted - self.expected
 
-    def with_entry(self, entry: Entry) -> "Shift":
+    def is_continued_by(self, entry: Entry) -> bool:
+        """Return whether an entry proves that its device is the phone that opened the shift."""
+        return entry.kind == "open" and self.opening_id in {None, entry.entry_id}
+
+    def with_entry(self, entry: Entry, device: DeviceContact | None = None) -> "Shift":
         """Return a copy with a new entry. Only the first opening and the first count apply."""
         shift = replace(
             self,
@@ -78,6 +95,10 @@ class Shift(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
             entry_count=self.entry_count + 1,
             updated_at=entry.received_at,
         )
+        if entry.kind == "open" and self.opening_id is None and entry.device_id == self.device_id:
+            shift = replace(shift, opening_id=entry.entry_id, cashier=entry.cashier)
+        if entry.is_disregarded:
+            return shift
         if entry.kind == "open" and not self.is_opened:
             return replace(shift, is_opened=True, cashier=entry.cashier, opened_at=entry.at)
         if entry.kind == "close" and self.count is None:
@@ -86,9 +107,15 @@ class Shift(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
                 expected=self.expected,
                 at=entry.at,
                 is_by_organizer=entry.device_id is None,
+                device=device,
             )
             return replace(shift, count=count)
         return shift
+
+    def without_entry(self, disregarded: Entry) -> "Shift":
+        """Return a copy without one of its disregarded entries."""
+        totals = self.totals.plus(disregarded.effect, -1)
+        return replace(self, totals=totals, entry_count=self.entry_count - 1)
 
     def with_decision(self, pending: Entry, decided: Entry) -> "Shift":
         """Return a copy after the decision on one of its voids."""

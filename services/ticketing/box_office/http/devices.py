@@ -37,9 +37,7 @@ class BoxOfficeDeviceController(Controller):
         self, data: JSONBody[schemas.BoxOfficeSyncInput], session: Session, box_office: BoxOffice
     ) -> schemas.BoxOfficeState:
         """Refill the device's allotments, and return its prices and voids. Needs a device token."""
-        state = await box_office.states.sync(
-            session, data.shift_id, has_unsent_entries=data.unsent_entries > 0
-        )
+        state = await box_office.states.report(session, data.shift_id, data.unsent_entries)
         return schemas.state_view(session, state)
 
     @post(
@@ -57,7 +55,9 @@ class BoxOfficeDeviceController(Controller):
         Repeating an entry has no effect.
         """
         await box_office.recorder.take_payment(session, data.report())
-        return schemas.state_view(session, await box_office.states.sync(session, data.shift_id))
+        return schemas.state_view(
+            session, await box_office.states.report(session, data.shift_id, 0)
+        )
 
     @post(
         "/entry-batches",
@@ -69,7 +69,7 @@ class BoxOfficeDeviceController(Controller):
     async def upload(
         self, data: JSONBody[schemas.BoxOfficeBatchInput], session: Session, box_office: BoxOffice
     ) -> schemas.BoxOfficeBatchView:
-        """Store queued entries, each once. An entry that breaks a rule counts, as a conflict.
+        """Store queued entries, each once. An entry that breaks a rule is a conflict.
 
         Needs a device token, which may be revoked or expired.
         """
@@ -77,16 +77,18 @@ class BoxOfficeDeviceController(Controller):
         views = [schemas.BoxOfficeUploadView(**msgspec.structs.asdict(item)) for item in results]
         if session.status != "active":
             return schemas.BoxOfficeBatchView(results=views)
-        state = await box_office.states.sync(
-            session, data.shift_id, has_unsent_entries=len(results) == MAX_BATCH
-        )
+        # At least one more entry is assumed to follow a full batch.
+        unsent_entries = int(len(results) == MAX_BATCH)
+        state = await box_office.states.report(session, data.shift_id, unsent_entries)
         return schemas.BoxOfficeBatchView(results=views, state=schemas.state_view(session, state))
 
     @post(
         "/void-decisions",
         status_code=200,
         responses=documented(
-            404, 503, codes={**DEVICE_ERRORS, 403: ["own-void"], 409: ["void-decided"]}
+            404,
+            503,
+            codes={**DEVICE_ERRORS, 403: ["own-void", "own-device"], 409: ["void-decided"]},
         ),
         summary="Decide a void on a lead device",
         operation_id="decideVoidOnDevice",

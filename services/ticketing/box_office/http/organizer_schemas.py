@@ -15,7 +15,7 @@ from services.ticketing.box_office.domain.entries import (
     Tender,
     VoidState,
 )
-from services.ticketing.box_office.domain.shifts import Count, Shift
+from services.ticketing.box_office.domain.shifts import Count, DeviceContact, Shift
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.money import MAX_AMOUNT
 from services.ticketing.core.domain.ticket_types import TicketType
@@ -110,6 +110,14 @@ class VoidDecisionInput(Input, frozen=True, forbid_unknown_fields=True):
     is_approved: Annotated[bool, about("Whether the payment is cancelled.", example=True)]
 
 
+class ShiftDeviceView(View, frozen=True, kw_only=True):
+    """What was known of the device when its shift was closed without it."""
+
+    last_seen_at: Annotated[Timestamp | None, about("The device's last contact.")] = None
+    unsent_entries: Annotated[int, about("Entries that it had last reported as not uploaded.")]
+    allotment: Annotated[int, about("Tickets that it could still sell offline.")]
+
+
 class ShiftResultView(View, frozen=True, kw_only=True):
     """The money of a closed shift. Sales, balances and tickets are net of approved voids."""
 
@@ -130,6 +138,9 @@ class ShiftResultView(View, frozen=True, kw_only=True):
     expected_at_count: Annotated[MoneyView, about("`expected` before later entries and voids.")]
     counted: Annotated[MoneyView, about("Cash that was counted.")]
     difference: Annotated[MoneyView, about("Counted minus expected.")]
+    disregarded: Annotated[int, about("Number of entries that are listed, but do not count.")]
+    disregarded_cash: Annotated[MoneyView, about("Cash that they would add to `expected`.")]
+    device: Annotated[ShiftDeviceView | None, about("Only if closed in the workspace.")] = None
 
 
 class ShiftView(View, frozen=True, kw_only=True):
@@ -188,6 +199,17 @@ def _result_view(shift: Shift, count: Count) -> ShiftResultView:
         expected_at_count=money(count.expected, currency),
         counted=money(count.counted, currency),
         difference=money(shift.difference or 0, currency),
+        disregarded=totals.disregarded,
+        disregarded_cash=money(totals.disregarded_cash, currency),
+        device=_device_view(count.device) if count.device else None,
+    )
+
+
+def _device_view(contact: DeviceContact) -> ShiftDeviceView:
+    return ShiftDeviceView(
+        last_seen_at=instant_text(contact.last_seen_at) if contact.last_seen_at else None,
+        unsent_entries=contact.unsent_entries,
+        allotment=contact.allotment,
     )
 
 
@@ -216,6 +238,7 @@ class ShiftEntryView(View, frozen=True, kw_only=True):
     decided_at: Annotated[Timestamp | None, about("When the void was decided.")] = None
     decided_by: Annotated[str | None, about("The name that the lead entered on a device.")] = None
     decider_id: Annotated[str | None, about("The user who decided, or added that device.")] = None
+    is_disregarded: Annotated[bool, about("Whether the entry is in none of the shift's sums.")]
     conflict: Annotated[EntryConflict | None, about("The rule that an uploaded entry broke.")] = (
         None
     )
@@ -252,6 +275,7 @@ def entry_view(entry: Entry, currency: str) -> ShiftEntryView:
         decided_at=instant_text(decision.at) if decision else None,
         decided_by=decision.name or None if decision else None,
         decider_id=decision.user_id if decision else None,
+        is_disregarded=entry.is_disregarded,
         conflict=entry.conflict,
     )
 

@@ -124,7 +124,7 @@ class BoxOfficeController(Controller):
         caller: Caller,
         box_office: BoxOffice,
     ) -> schemas.ShiftView:
-        """Enter the count of a shift whose device is lost. Entries that arrive later count too."""
+        """Enter the count of a shift whose device is lost. Sales that arrive later count too."""
         shift = await box_office.management.close_shift(caller, event_id, shift_id, data.counted)
         return schemas.shift_view(shift)
 
@@ -146,7 +146,7 @@ class BoxOfficeController(Controller):
         "/voids/{void_id:str}/decision",
         status_code=204,
         opt=MANAGE_DOOR,
-        responses=documented(404, codes={409: ["void-decided"]}),
+        responses=documented(404, codes={403: ["own-device"], 409: ["void-decided"]}),
         summary="Decide a void",
         operation_id="decideVoid",
     )

@@ -32,6 +32,9 @@ class Device(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         unsent_scans: the length of the device's upload queue at its last sync.
         clock_offset: server time minus device time at the last sync, in milliseconds.
         scan_count: how many scans the device has stored.
+        unsent_entries: the length of the box office's upload queue at its last sync.
+        entries_synced_at: when that queue was last empty.
+        allotment: how many tickets the device could sell offline after that last sync.
     """
 
     id: str
@@ -51,6 +54,9 @@ class Device(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     unsent_scans: int = 0
     clock_offset: int = 0
     scan_count: int = 0
+    unsent_entries: int = 0
+    entries_synced_at: datetime | None = None
+    allotment: int = 0
 
     @property
     def is_lead(self) -> bool:

@@ -236,7 +236,7 @@ class DoorConfig(View, frozen=True, kw_only=True):
     event: Annotated[DoorEventView, about("The device's event.")]
     rules: Annotated[DoorVerdictRules, about("The event's rules.")]
     ticket_types: Annotated[list[DoorTypeView], about("All ticket types of the event.")]
-    has_door_prices: Annotated[bool, about("Whether a ticket type has a door price.")] = False
+    has_door_payments: Annotated[bool, about("Whether there are door prices or tables.")] = False
     add_ons: Annotated[list[DoorAddOnView] | None, about("In a sync, the event's add-ons.")] = None
     keys: Annotated[list[DoorKeyView], about("All verification keys.")]
     server_time: ServerTime
@@ -268,7 +268,7 @@ def config_view(
             revoked_types=dict(rules.revoked_types),
         ),
         ticket_types=[DoorTypeView(item.id, item.name) for item in session.ticket_types],
-        has_door_prices=any(item.door_terms for item in session.ticket_types),
+        has_door_payments=any(item.door_terms or item.zone for item in session.ticket_types),
         add_ons=[DoorAddOnView(item.id, item.name) for item in add_ons] or None,
         keys=[DoorKeyView(kid, x) for kid, x in session.public_keys.items()],
         server_time=server_time,

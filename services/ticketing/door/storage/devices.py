@@ -71,6 +71,15 @@ class MongoDevices:
         row = await self._rows.find_one(query, session=mongo.session())
         return None if row is None else from_document(row, Device)
 
+    async def record_entry_sync(
+        self, device_id: str, now: datetime, *, unsent_entries: int, allotment: int
+    ) -> None:
+        """Record the sync of a device's box office."""
+        fields = {"lastSeenAt": now, "unsentEntries": unsent_entries, "allotment": allotment}
+        if not unsent_entries:
+            fields["entriesSyncedAt"] = now
+        await self._rows.update_one({"_id": device_id}, {"$set": fields})
+
     async def revoke(self, device_id: str) -> None:
         """Revoke a device, also across a restore."""
         change = {"$set": {"isRevoked": True}}

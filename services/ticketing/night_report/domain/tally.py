@@ -101,6 +101,8 @@ class Tally:
 
     def add_entry(self, entry: Entry) -> None:
         """Add a payment of a counted shift, or subtract one that was voided."""
+        if entry.is_disregarded:
+            return
         if entry.shift_id in self._counted_ids and (entry.kind == "movement" or entry.void_state):
             self._adjustments.append(_adjustment(entry, self._cashiers[entry.shift_id]))
         is_void = entry.void_state == "approved"

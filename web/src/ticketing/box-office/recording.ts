@@ -13,6 +13,7 @@ import {
 } from "@/ticketing/box-office/api";
 import { closedReason, currentOffers, type LateGuest } from "@/ticketing/box-office/offers";
 import {
+  database,
   isSeller,
   openShiftOf,
   readQueue,
@@ -40,6 +41,8 @@ interface Context {
 /** How long a guest waits for the server if the device may decide by itself. */
 const SHORT_TIMEOUT_MS = 1_500;
 const LONG_TIMEOUT_MS = 6_000;
+/** The server's limit per device. A new pairing can upload all shifts of the phone again. */
+const MAX_SHIFTS = 25;
 
 /** The entry was not recorded. `code` is the server's error code, or the device's own. */
 export class RejectedError extends Error {
@@ -51,6 +54,9 @@ export class RejectedError extends Error {
 export function openShift(cashier: string, openingFloat: number): Promise<void> {
   return withTill(async (device, till) => {
     if (openShiftOf(till)) throw new RejectedError("already-open");
+    const entries = await (await database()).getAllFromIndex("entries", "eventId", till.eventId);
+    const shiftIds = new Set(entries.map(({ input }) => input.shiftId));
+    if (shiftIds.size >= MAX_SHIFTS) throw new RejectedError("shift-limit");
     const shift = { id: crypto.randomUUID(), cashier };
     await append({ device, till, shift }, { kind: "open", cashier, amount: openingFloat });
   });

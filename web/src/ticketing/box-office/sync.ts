@@ -46,7 +46,7 @@ export function synchronizeTills(): Promise<boolean> {
 async function synchronizeCurrent(device: Device): Promise<void> {
   const { config } = device;
   const eventId = config.event.id;
-  const decidesVoids = config.device.kind === "lead" && config.hasDoorPrices;
+  const decidesVoids = config.device.kind === "lead" && config.hasDoorPayments;
   const isInvolved = (config.device.canSell || decidesVoids) && !device.stopReason;
   const stored = await readTill(eventId);
   if (!stored && !isInvolved) return;

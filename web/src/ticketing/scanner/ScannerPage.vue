@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The door scanner. It needs no account, and works without a network once it is paired. */
 import { computed, ref, watch } from "vue";
-import { useRoute, useRouter } from "vue-router";
+import { onBeforeRouteLeave, useRoute, useRouter } from "vue-router";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import { markDoorDevice, registerWorker } from "@/site/offline";
@@ -59,6 +59,11 @@ watch(connection, () => isAppCached.value || cacheApp().catch(() => undefined), 
   immediate: true,
 });
 useWakeLock(() => isActive.value);
+// Only this page uploads the box office's entries.
+onBeforeRouteLeave(() => {
+  const count = snapshot.value?.unsentEntries;
+  return !count || confirm(t("till.leave", { count }));
+});
 </script>
 
 <template>

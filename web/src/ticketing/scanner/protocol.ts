@@ -106,7 +106,7 @@ export interface Config {
   rules: Rules;
   ticketTypes: { id: string; name: string }[];
   addOns?: { id: string; name: string }[];
-  hasDoorPrices?: boolean;
+  hasDoorPayments?: boolean;
   keys: { kid: string; x: string }[];
   serverTime: number;
 }

@@ -8,6 +8,7 @@ import { t, tOr } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { describePayment } from "@/ticketing/box-office/texts";
 import { useShiftEntries, type Shift, type ShiftEntry } from "@/workspace/box-office/queries";
+import VoidDecider from "@/workspace/box-office/VoidDecider.vue";
 import { formatVenueTime } from "@/workspace/door/times";
 import StatusBadge from "@/workspace/StatusBadge.vue";
 
@@ -40,6 +41,12 @@ function format({ amount, currency }: ShiftEntry["amount"]): string {
   return formatMoney(amount, currency);
 }
 
+function describeContact(device: NonNullable<typeof result.device>): string {
+  const time = device.lastSeenAt ? formatVenueTime(device.lastSeenAt, timeZone) : "–";
+  const { unsentEntries: unsent, allotment } = device;
+  return t("boxOffice.lastContact", { time, unsent, allotment });
+}
+
 function describe(entry: ShiftEntry): string {
   return [
     formatVenueTime(entry.at, timeZone),
@@ -47,6 +54,7 @@ function describe(entry: ShiftEntry): string {
     entry.reason,
     entry.voidState && t(`till.void.${entry.voidState}`),
     entry.decidedBy,
+    entry.isDisregarded && t("boxOffice.notCounted"),
   ]
     .filter(Boolean)
     .join(" · ");
@@ -68,7 +76,17 @@ function describe(entry: ShiftEntry): string {
   <p v-if="result.expectedAtCount.amount !== result.expected.amount" class="notice">
     {{ t("boxOffice.changedAfterCount", { amount: format(result.expectedAtCount) }) }}
   </p>
-  <p v-if="result.isClosedByOrganizer" class="quiet">{{ t("boxOffice.closedInWorkspace") }}</p>
+  <p v-if="result.disregarded" class="notice">
+    {{
+      t("boxOffice.disregarded", {
+        count: result.disregarded,
+        amount: format(result.disregardedCash),
+      })
+    }}
+  </p>
+  <p v-if="result.device" class="notice">
+    {{ t("boxOffice.closedInWorkspace") }} {{ describeContact(result.device) }}
+  </p>
   <h3>{{ t("boxOffice.entries") }}</h3>
   <QueryResult :query="list">
     <ul class="entries">
@@ -78,6 +96,11 @@ function describe(entry: ShiftEntry): string {
           <span class="number">{{ format(entry.amount) }}</span>
         </p>
         <p class="quiet small">{{ describe(entry) }}</p>
+        <VoidDecider
+          v-if="entry.deciderId"
+          :user-id="entry.deciderId"
+          :is-on-device="Boolean(entry.decidedBy)"
+        />
         <StatusBadge v-if="entry.conflict" tone="bad">
           {{ tOr(`boxOffice.conflict.${entry.conflict}`, t("door.conflict.other")) }}
         </StatusBadge>

@@ -70,6 +70,9 @@ function hoursOf({ openedAt, result }: Shift): string {
                   })
                 }}
               </StatusBadge>
+              <StatusBadge v-if="shift.result?.device" tone="neutral">
+                {{ t("boxOffice.withoutDevice") }}
+              </StatusBadge>
               <StatusBadge v-if="shift.conflicts" tone="bad">
                 {{ t("boxOffice.conflicts", { count: shift.conflicts }) }}
               </StatusBadge>

@@ -1,0 +1,159 @@
+"""What a dishonest cashier, a lead or the finder of a phone can do to a shift."""
+
+from typing import Any
+
+import httpx
+
+from client import Person
+from teams.steps import acting_for, join, verify_email
+from ticketing.box_office import night as fixtures
+from ticketing.box_office.harness import FLOAT, MINUTE, PRICE, Till, new_id, now
+from ticketing.box_office.night import START_MINUTES, Night
+from ticketing.box_office.test_shifts import book_table
+from ticketing.moderation import error_of
+
+night = fixtures.night
+
+
+async def count(night: Night, till: Till, counted: float) -> Any:
+    path = f"box-office/shifts/{till.shift_id}/count"
+    return (await night.call("POST", path, counted=counted))["result"]
+
+
+async def test_member_who_added_the_selling_device_cannot_approve_its_voids(night: Night) -> None:
+    await verify_email(night.backend, night.club)
+    member = await join(night.backend, night.club, "door-lead")
+    colleague = await join(night.backend, night.club, "door-lead")
+
+    async def post(person: Person, path: str, **body: Any) -> httpx.Response:
+        path = f"/events/{night.event_id}/{path}"
+        headers = acting_for(night.club, person)
+        return await night.backend.ticketing("POST", path, json=body, headers=headers)
+
+    device = {"name": "Phone", "kind": "lead", "gateId": "main"}
+    till = await night.pair((await post(member, "door/devices", **device, canSell=True)).json())
+    lead = await night.pair((await post(member, "door/devices", **device)).json())
+    void_id = await till.void(await till.sell(2))
+    path = f"box-office/voids/{void_id}/decision"
+
+    assert error_of(await lead.decide(void_id)) == (403, "own-device")
+    assert error_of(await post(member, path, isApproved=True)) == (403, "own-device")
+    assert (await post(colleague, path, isApproved=True)).status_code == 204
+    await till.close(0)
+    assert (await night.entries(till))[1]["deciderId"] == colleague.id
+
+
+async def test_revoked_device_closes_no_shift_and_changes_no_sum(night: Night) -> None:
+    till = await night.till()
+    await till.sell(4)
+    await night.call("DELETE", f"door/devices/{till.id}")
+    theft = [till.entry("movement", amount=-4 * PRICE, reason="Ice"), till.entry("close", amount=0)]
+
+    assert await till.upload(*theft) == ["revoked-device"] * 2
+    result = await count(night, till, 100)
+    till.shift_id = new_id()
+    invented = [
+        till.entry("open", cashier="Eve", amount=0),
+        till.sale(50, tender="card"),
+        till.entry("close", amount=0),
+    ]
+    assert await till.upload(*invented) == ["revoked-device"] * 3
+
+    assert (result["difference"]["amount"], result["disregardedCash"]["amount"]) == (-60, -60)
+    assert "result" not in (await night.shifts())[1]
+    assert (await count(night, till, 0))["cardSales"]["amount"] == 0
+    assert [entry["isDisregarded"] for entry in await night.entries(till)] == [True] * 3 + [False]
+    assert "door_card" not in await night.ledger()
+    assert (await night.call("GET", "night-report"))["revenue"] == 60
+
+
+async def test_uploads_of_a_revoked_phone_count_once_it_is_paired_again(night: Night) -> None:
+    till = await night.till()
+    await night.call("DELETE", f"door/devices/{till.id}")
+    queue = [till.sale(2), till.entry("movement", amount=-500, reason="Ice")]
+    await till.upload(*queue)
+    assert await till.upload(*queue) == ["duplicate"] * 2
+    paired = await night.device(can_sell=True)
+    paired.shift_id = till.shift_id
+
+    assert await paired.upload(till.opening, *queue) == ["duplicate", "over-allotment", "stored"]
+
+    assert await paired.upload(*queue) == ["duplicate"] * 2
+    assert (await paired.close(FLOAT + 2 * PRICE - 500))["difference"] == 0
+    assert ((await night.shifts())[0]["result"]["disregarded"], await night.inside()) == (0, 2)
+
+
+async def test_entries_after_the_count_do_not_erase_a_shortage(night: Night) -> None:
+    till = await night.till()
+    sale = await till.sell(2)
+    await till.close(FLOAT)
+    late = [
+        till.entry("movement", amount=-2 * PRICE, reason="Ice"),
+        till.entry("void", targetId=sale["id"], reason="Left"),
+        till.entry("abandon", targetId=sale["id"]),
+    ]
+
+    assert await till.upload(*late) == ["shift-closed"] * 3
+
+    assert (await till.sync())["shift"]["result"]["difference"] == -2 * PRICE
+    assert (await night.call("GET", "box-office/voids"))["items"] == []
+
+
+async def test_device_cannot_write_to_or_close_the_shift_of_another(night: Night) -> None:
+    till = await night.till()
+    other = await night.till()
+    other.shift_id = till.shift_id
+    entries = [
+        other.entry("open", cashier="Eve", amount=0),
+        other.entry("movement", amount=5_000, reason="Change"),
+        other.entry("close", amount=0),
+    ]
+
+    assert "shift" not in await other.sync()
+    assert await other.upload(*entries) == ["other-device"] * 3
+    assert await other.upload(*entries) == ["duplicate"] * 3
+    assert await other.pay(other.sale(1)) == "forbidden"
+
+    assert (await till.close(FLOAT))["difference"] == 0
+
+
+async def test_sale_dated_before_the_opening_or_the_last_complete_sync_is_a_conflict(
+    night: Night,
+) -> None:
+    await night.set_prices({"amount": 10, "untilMinutes": -START_MINUTES - 30}, {"amount": 15})
+    till = await night.device(can_sell=True)
+    opened_at = now() - 60 * MINUTE
+
+    def early_sale(minutes: int) -> dict[str, Any]:
+        return till.sale(1, 1_000, deviceTime=opened_at + minutes * MINUTE, isOnline=True)
+
+    opening = till.entry("open", cashier="Ada", amount=0, deviceTime=opened_at)
+
+    results = await till.upload(opening, early_sale(-10), early_sale(10))
+
+    assert results == ["stored", "backdated", "stored"]
+    assert await till.upload(early_sale(10)) == ["backdated"]
+
+
+async def test_shift_that_is_closed_without_its_device_records_the_last_contact(
+    night: Night,
+) -> None:
+    till = await night.till()
+    await till.post("sync", shiftId=till.shift_id, unsentEntries=7)
+    await night.call("DELETE", f"door/devices/{till.id}")
+    await night.use_cases.states.allotments.release_unused()
+
+    device = (await count(night, till, 100))["device"]
+
+    assert (device["unsentEntries"], device["allotment"], "lastSeenAt" in device) == (7, 5, True)
+
+
+async def test_lead_is_asked_to_poll_for_voids_if_the_event_has_only_tables(night: Night) -> None:
+    await night.set_prices()
+    await book_table(night)
+    device = {"name": "Phone", "kind": "lead", "gateId": "main"}
+    code = (await night.call("POST", "door/devices", **device))["pairingUrl"].split("#")[1]
+
+    paired = await night.call("POST", "/door/pairing", code=code)
+
+    assert paired["config"]["hasDoorPayments"]
