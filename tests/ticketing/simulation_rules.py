@@ -401,15 +401,15 @@ class Rules:
         has_come = holding.id in self.visits and self.visits[holding.id].had_code
         if not holding.is_valid or not is_paid or has_come:
             return None
+        if "table" in holding.order:  # A table is returned only as a whole.
+            return None
         is_upcoming = now < listing.start
         if listing.moved_at and holding.order["createdAt"] <= listing.moved_at:
             period = WITHDRAWAL_PERIOD if is_upcoming else MIN_WITHDRAWAL_PERIOD
             if now < listing.moved_at + period:
                 return 100
         has_redeemed = any("redemptions" in item for item in holding.ticket.get("addOns", ()))
-        if (
-            not is_upcoming or has_redeemed or "table" in holding.order
-        ):  # A table is returned only as a whole.
+        if not is_upcoming or has_redeemed:
             return None
         hours_left = (max(listing.start, sale.agreed_start) - now) / timedelta(hours=1)
         tiers = [tier for tier in sale.shown.refund_policy if hours_left > tier.hours_before]

@@ -13,6 +13,7 @@ from services.contracts import idempotency
 from services.contracts.errors import (
     ConflictError,
     ForbiddenError,
+    InvalidError,
     KeyReusedError,
     NotFoundError,
     RefusedError,
@@ -141,6 +142,9 @@ class GuestListUseCases:
         ticket_type = await self.ticket_types.get(invitation.type_id)
         if ticket_type is None or ticket_type.event_id != event_id:
             raise NotFoundError("ticketTypeId: no such ticket type")
+        if ticket_type.zone is not None:
+            message = "ticketTypeId: expected a ticket type, not a table zone"
+            raise InvalidError(message, field="ticketTypeId")
         if invitation.email:
             recent = await self.guest_list.lock_recent_emails(event.creator_id, now - LIMIT_PERIOD)
             domain.check_email_limits(recent, invitation.email, now)

@@ -153,7 +153,7 @@ class RefundUseCases:
             if amount != expected_amount:
                 message = f"expectedAmount: the refund is now {amount:.2f} {order.currency}"
                 raise ConflictError(message, code="amount-changed", field="expectedAmount")
-            return await self._write(order, quote.order, "returned")
+            return await self._write(order, quote.order, "returned" if order.total else None)
 
         return await self.transaction(work)
 
@@ -253,7 +253,7 @@ class RefundUseCases:
         Raises:
             ForbiddenError: the ticket belongs to another user.
             NotFoundError: no such ticket.
-            ConflictError: the ticket has a price, or is not an unused valid ticket.
+            ConflictError: the ticket has a price, is for a table, or is not unused and valid.
         """
 
         async def work() -> None:
@@ -262,6 +262,8 @@ class RefundUseCases:
         await self.transaction(work)
 
     async def _return_free(self, order: Order, ticket: Ticket) -> None:
+        if order.table is not None:
+            raise domain.whole_table_error()
         event = await self.events.get(order.event_id) or Event()
         unused = without_provisional(order, [ticket.id], event, self.clock())
         ticket = unused.ticket(ticket.id)

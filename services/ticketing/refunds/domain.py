@@ -8,7 +8,13 @@ import msgspec
 
 from services.contracts.errors import ConflictError, InvalidError
 from services.contracts.messages import DELETED_USER_ID
-from services.ticketing.core.domain import check_ins, orders, refund_policies, withdrawals
+from services.ticketing.core.domain import (
+    check_ins,
+    orders,
+    refund_policies,
+    table_bookings,
+    withdrawals,
+)
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.orders import Order, Ticket, has_entered
 
@@ -43,7 +49,8 @@ def quote(
     """Return the refund for the given tickets, or for all unused ones if `ticket_ids` is None.
 
     Only a ticket's holder can return it. `holder_id` is None for the order's payer. After a move,
-    the payer can also return the tickets of a holder whose account is deleted.
+    the payer can also return the tickets of a holder whose account is deleted. A table is returned
+    only as a whole and by its buyer. After a move, that includes the tickets of the guests.
 
     Raises:
         InvalidError: a ticket does not belong to the order.
@@ -59,12 +66,15 @@ def quote(
     chosen = [ticket for ticket in order.tickets if ticket_ids is None or ticket.id in ticket_ids]
     if ticket_ids is not None and (not chosen or len(chosen) != len(set(ticket_ids))):
         raise InvalidError("ticketIds: expected tickets of this order", field="ticketIds")
-    if not order.payment.received or order.payment.disputed:
+    is_free_table = order.table is not None and not order.total
+    if not (order.payment.received or is_free_table) or order.payment.disputed:
         raise _not_refundable("the order is unpaid, or its payment is disputed")
     holder_ids = {holder_id}
     if holder_id is None and withdrawal_deadline is not None:
         # A refund policy is not enough, because the holder's downloaded ticket stays valid.
         holder_ids.add(DELETED_USER_ID)
+        if order.table is not None:
+            holder_ids.update(ticket.holder_id for ticket in order.tickets)
     unused_ids = [
         ticket.id
         for ticket in chosen
@@ -74,12 +84,13 @@ def quote(
     ]
     if not unused_ids or (ticket_ids is not None and len(unused_ids) != len(chosen)):
         raise _not_refundable("only valid, unused tickets that you still hold can be returned")
-    # Otherwise a party could keep its table for a fraction of the deposit.
-    valid_count = sum(ticket.status in orders.SOLD for ticket in order.tickets)
-    if order.table is not None and withdrawal_deadline is None and len(unused_ids) < valid_count:
-        raise _not_refundable("a table is cancelled as a whole, by a buyer who holds all tickets")
+    if order.table is not None:
+        _check_table(order, len(unused_ids), holder_id)
     percent, reason, valid_until = _terms(order, event, withdrawal_deadline, now)
-    returned = orders.returned(order, unused_ids, percent)
+    if is_free_table:
+        returned = orders.refunded(order, unused_ids, "CANCELLED")
+    else:
+        returned = orders.returned(order, unused_ids, percent)
     return ReturnQuote(
         order=returned,
         ticket_ids=unused_ids,
@@ -88,6 +99,18 @@ def quote(
         reason=reason,
         valid_until=valid_until,
     )
+
+
+def _check_table(order: Order, ticket_count: int, holder_id: str | None) -> None:
+    # The price of a table does not depend on its tickets, so a partial refund would be due again.
+    valid_count = sum(ticket.status in orders.SOLD for ticket in order.tickets)
+    if holder_id is not None or ticket_count < valid_count:
+        raise whole_table_error()
+
+
+def whole_table_error() -> ConflictError:
+    """Return the error for an attempt to return a part of a table."""
+    return _not_refundable("a table is cancelled as a whole, by its buyer")
 
 
 def _is_unused(ticket: Ticket) -> bool:
@@ -105,6 +128,11 @@ def _terms(
     start = start.replace(tzinfo=UTC)
     if withdrawal_deadline is not None:
         return 100, "moved", withdrawal_deadline
+    # An arrival before the door can open does not count, or the organizer could end the policy.
+    if table_bookings.has_arrived(order) and not check_ins.is_premature(event, now):
+        raise _not_refundable("the party has arrived")
+    if order.table is not None and not order.total:
+        return 100, "policy", max(start, now)
     if event.has_begun(now):
         raise _not_refundable("the event has started")
     # An earlier start must not bring forward the deadlines that the buyer agreed to.

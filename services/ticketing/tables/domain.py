@@ -95,6 +95,11 @@ def minutes_brought_forward(change: EventChange) -> int:
     return max((before - after) // timedelta(minutes=1), 0)
 
 
+def ends_arrivals(change: EventChange) -> bool:
+    """Return whether parties must come again. Check-ins end likewise: see `is_premature`."""
+    return change.is_move and not change.after.has_begun(change.at)
+
+
 def awaits_scans(devices: Sequence[Device], cut_off: datetime, now: datetime) -> bool:
     """Return whether a device may still hold an entry from before the cut-off."""
     return now < cut_off + OFFLINE_GRACE and any(

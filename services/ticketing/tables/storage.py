@@ -48,11 +48,14 @@ class MongoTables:
     async def list_bookings(
         self, zone_ids: Sequence[str], window: Window
     ) -> tuple[list[Order], int]:
-        """Return a page of the confirmed bookings and no-shows, oldest first, and their number."""
+        """Return a page of the confirmed bookings and no-shows, oldest first, and their number.
+
+        A booking that has ended is included while the box office has money for it.
+        """
         query = {
             "table.zoneId": {"$in": list(zone_ids)},
             "status": {"$ne": "PENDING"},
-            "$or": [*orders.HOLDS_TABLE, IS_NO_SHOW],
+            "$or": [*orders.HOLDS_TABLE, IS_NO_SHOW, {"table.balancePaid": {"$gt": 0}}],
         }
         rows = self._orders.find(query).sort(["createdAt", "_id"])
         page = rows.skip(window.offset).limit(window.limit)
@@ -80,6 +83,22 @@ class MongoTables:
         query = {**HAS_CUT_OFF, "eventId": event_id, "status": {"$ne": "CANCELLED"}}
         later = {"table.holdMinutes": {"$add": ["$table.holdMinutes", minutes]}}
         update = [{"$set": {**later, "version": NEXT_VERSION}}]
+        await self._orders.update_many(query, update, session=mongo.session())
+
+    async def expect_again(self, event_id: str) -> None:
+        """Forget which of an event's parties have arrived, and restore their cut-offs."""
+        query = {
+            "eventId": event_id,
+            "status": "COMPLETED",
+            "table.state": {"$in": ["expected", "arrived"]},
+            "table.releasedTicketIds.0": {"$exists": False},
+        }
+        minutes = {"$ifNull": ["$table.holdMinutes", "$table.agreedHoldMinutes", "$$REMOVE"]}
+        expected = {"table.state": "expected", "table.holdMinutes": minutes}
+        update: list[Document] = [
+            {"$set": {**expected, "version": NEXT_VERSION}},
+            {"$unset": "table.balanceEntryId"},
+        ]
         await self._orders.update_many(query, update, session=mongo.session())
 
     async def _ids(self, query: Document) -> list[str]:

@@ -1,17 +1,20 @@
 """Counts, voids, table balances and the ledger."""
 
 import asyncio
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any
+from unittest.mock import AsyncMock
 
 from in_process.backend import Backend
 from services.kit.runtime.clock import utc_now
 from services.ticketing.accounting.storage.reconciliation import MongoMatches
 from services.ticketing.box_office.application.personal_data import BoxOfficeData
 from services.ticketing.box_office.storage import MongoShifts
+from services.ticketing.tables.application.bookings import NoShows
 from ticketing.box_office import night as fixtures
 from ticketing.box_office.harness import FLOAT, PRICE, Till
-from ticketing.box_office.night import Night
+from ticketing.box_office.night import START_MINUTES, Night
 from ticketing.moderation import audit_entries, error_of
 
 night = fixtures.night
@@ -159,7 +162,7 @@ async def test_co_host_can_neither_sell_nor_decide_a_void(night: Night) -> None:
     assert (await lead.sync())["pendingVoids"] == []
 
 
-async def book_table(night: Night) -> str:
+async def book_table(night: Night, **fields: Any) -> str:
     """Book a table for 300 USD without a deposit, and return the order's ID."""
     zone = await night.call(
         "POST",
@@ -167,6 +170,7 @@ async def book_table(night: Night) -> str:
         name="Terrace",
         tables=[{"name": "T1", "minParty": 1, "maxParty": 4}],
         rates=[{"name": "Bottle", "price": 300, "includedGuests": 4}],
+        **fields,
     )
     buyer = await night.backend.register()
     item = {
@@ -205,6 +209,68 @@ async def test_table_balance_is_paid_once_and_is_due_again_after_its_void(night:
     assert await first.pay(balance(first, order_id)) == "accepted"
     assert (await first.close(FLOAT + BALANCE))["difference"] == 0
     assert len((await night.call("GET", "box-office/prices"))["items"]) == 1
+
+
+async def bookings(night: Night) -> list[Any]:
+    return [item["booking"] for item in (await night.call("GET", "table-bookings"))["items"]]
+
+
+async def test_rest_of_a_partly_paid_balance_is_taken_once(night: Night) -> None:
+    order_id = await book_table(night)
+    till = await night.till()
+    part = balance(till, order_id, 1)
+
+    assert await till.upload(part) == ["wrong-price"]
+    assert await till.pay(balance(till, order_id)) == "price-changed"
+    assert await till.pay(balance(till, order_id, BALANCE - 1)) == "accepted"
+    assert await till.pay(balance(till, order_id, BALANCE - 1)) == "already-paid"
+    await night.call("POST", f"box-office/voids/{await till.void(part)}/decision", isApproved=True)
+
+    [booking] = await bookings(night)
+    assert (booking["balancePaid"]["amount"], booking["balanceDue"]["amount"]) == (299.99, 0.01)
+
+
+async def test_ended_booking_is_listed_until_its_balance_is_returned(night: Night) -> None:
+    order_id = await book_table(night)
+    till = await night.till()
+    payment = balance(till, order_id)
+    assert await till.pay(payment) == "accepted"
+
+    await night.call("POST", f"/orders/{order_id}/refund")
+
+    [booking] = await bookings(night)
+    assert (booking["isEnded"], booking["balanceToReturn"]["amount"]) == (True, 300)
+    [row] = (await night.call("GET", "night-report"))["tables"]
+    assert row["state"] == "balance-to-return"
+    path = f"box-office/voids/{await till.void(payment)}/decision"
+    await night.call("POST", path, isApproved=True)
+    assert await bookings(night) == []
+
+
+async def test_balance_that_is_uploaded_after_a_no_show_reinstates_it(night: Night) -> None:
+    order_id = await book_table(night, holdMinutes=0)
+    till = await night.till()
+    staff = night.backend.dependency("ticketing", "table_bookings")
+    no_shows = NoShows(
+        events=staff.events,
+        orders=staff.orders,
+        tables=staff.tables,
+        devices=AsyncMock(list_by_event=AsyncMock(return_value=[])),
+        writer=staff.writer,
+        transaction=staff.transaction,
+    )
+    # The job itself would release the bookings of other tests too.
+    later = replace(no_shows, clock=lambda: utc_now() + timedelta(minutes=START_MINUTES + 60))
+    await staff.transaction(lambda: later._release(order_id))
+    assert [item["state"] for item in await bookings(night)] == ["no-show"]
+
+    assert await till.pay(balance(till, order_id)) == "not-found"
+    assert await till.upload(balance(till, order_id)) == ["stored"]
+    await no_shows.process_due()
+
+    [booking] = await bookings(night)
+    assert (booking["state"], booking["isEnded"]) == ("arrived", False)
+    assert (booking["balanceDue"]["amount"], booking["balanceToReturn"]["amount"]) == (0, 0)
 
 
 async def test_balance_of_another_event_or_a_cancelled_booking_is_not_taken(

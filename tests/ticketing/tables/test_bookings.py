@@ -8,6 +8,9 @@ import pytest
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
+from services.kit.storage.documents import from_document
+from services.ticketing.accounting.domain.receipts import Receipt
+from services.ticketing.accounting.gateways.text import receipt_document
 from services.ticketing.core.domain import table_bookings
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.domain.refund_policies import Tier
@@ -16,6 +19,7 @@ from services.ticketing.core.storage.sales_commit import SalesCommit
 from services.ticketing.door.domain.scans import ScanReport
 from services.ticketing.door.domain.settings import to_millis
 from services.ticketing.guest_list.domain import Invitation
+from services.ticketing.payments.gateways.stripe import _session_params
 from ticketing import money_harness
 from ticketing.money_harness import CLUB, WITH_FEE, Platform, as_user
 from ticketing.simulation_door import Entrance
@@ -136,9 +140,9 @@ async def test_zone_gives_no_ticket_without_a_table(platform: Platform) -> None:
 
     with pytest.raises(NotFoundError):
         await platform.check_out([zone_id] * 4)
-    with pytest.raises(ConflictError):
+    with pytest.raises(InvalidError, match="ticketTypeId"):
         await platform.pod.guests.invite(SELLER, EVENT, invitation, None)
-    with pytest.raises(ConflictError):
+    with pytest.raises(NotFoundError):
         await platform.pod.sale_settings.reserve_for_guests(SELLER, EVENT, zone_id, 1)
 
 
@@ -322,7 +326,7 @@ async def test_earlier_start_does_not_bring_the_cut_off_forward(platform: Platfo
     assert await lounge.state(order) == NO_SHOW
 
 
-async def test_cut_off_follows_a_postponement_and_guests_withdraw_singly(
+async def test_cut_off_follows_a_postponement(
     platform: Platform,
 ) -> None:
     lounge = await Lounge.open(platform)
@@ -332,8 +336,7 @@ async def test_cut_off_follows_a_postponement_and_guests_withdraw_singly(
     await platform.publish(EVENT, hours=24 + postponement / timedelta(hours=1))
 
     await lounge.wait(hours=CUT_OFF_HOURS)
-    quote = await platform.pod.refunds.quote_return(as_user("ada"), order.id, [order.tickets[0].id])
-    assert (quote.amount, await lounge.state(order)) == (2_500, EXPECTED)
+    assert await lounge.state(order) == EXPECTED
     await lounge.wait(days=postponement.days)
     assert await lounge.state(order) == NO_SHOW
 
@@ -360,3 +363,89 @@ async def test_restore_after_the_event_forfeits_nothing(platform: Platform) -> N
     await lounge.wait(seconds=1)
 
     assert await lounge.state(order) == EXPECTED
+
+
+async def store(platform: Platform, changed: Order) -> None:
+    """Store a change that another feature makes, such as a transfer or a payment at the door."""
+    before = await platform.order(changed.id)
+    writer = platform.pod.tables.bookings.writer
+    await platform.pod.core.transaction(lambda: writer.write(before, changed))
+
+
+@pytest.mark.parametrize("deposit", [100, 0])
+async def test_only_the_buyer_withdraws_and_only_the_whole_table(
+    platform: Platform, deposit: int
+) -> None:
+    lounge = await Lounge.open(platform, rate=replace(RATE, deposit=deposit))
+    order = await lounge.book(4, "ada")
+    ids = [ticket.id for ticket in order.tickets]
+    await store(platform, order.with_ticket(replace(order.tickets[0], holder_id="bea")))
+    await platform.publish(EVENT, hours=240)
+    refunds = platform.pod.refunds
+
+    with pytest.raises(ConflictError, match="as a whole"):
+        await refunds.quote_return(as_user("ada"), order.id, ids[1:])
+    for holder, ticket_id in (("bea", ids[0]), ("ada", ids[1])):
+        with pytest.raises(ConflictError, match="as a whole"):
+            await refunds.return_held_ticket(as_user(holder), ticket_id)
+    await refunds.return_tickets(as_user("ada"), order.id, ids, deposit)
+
+    assert await lounge.party_sizes() == list(range(4, 11))
+
+
+@pytest.mark.parametrize("deposit", [100, 0])
+async def test_arrival_ends_the_refund_policy_once_the_door_can_be_open(
+    platform: Platform, deposit: int
+) -> None:
+    lounge = await Lounge.open(platform, rate=replace(RATE, deposit=deposit))
+    await platform.publish(EVENT, hours=240)
+    await platform.pod.events.set_refund_policy(SELLER, EVENT, (Tier(1, 100),))
+    platform.clock.advance(minutes=1)
+    order = await lounge.arrive(await lounge.book(4, "ada"))
+    quote_return = platform.pod.refunds.quote_return
+
+    assert len((await quote_return(as_user("ada"), order.id, None)).ticket_ids) == 4
+    platform.clock.advance(hours=237)
+
+    with pytest.raises(ConflictError, match="has arrived"):
+        await quote_return(as_user("ada"), order.id, None)
+
+
+async def test_arrived_party_is_expected_again_after_a_move(platform: Platform) -> None:
+    lounge = await Lounge.open(platform)
+    order = await lounge.arrive(await lounge.book(4))
+    await store(platform, table_bookings.with_balance_payment(order, "entry", 20_000))
+
+    await platform.publish(EVENT, hours=24 + 240)
+
+    await lounge.wait(hours=CUT_OFF_HOURS + 240, seconds=-1)
+    assert await lounge.state(order) == EXPECTED
+    assert table_bookings.balance_due(await platform.order(order.id)) == 0
+    await lounge.wait(seconds=1)
+    await lounge.wait(seconds=1)
+    assert (await lounge.state(order))[0] == "no-show"
+    assert table_bookings.balance_to_return(await platform.order(order.id)) == 20_000
+
+
+async def test_share_that_is_refunded_after_the_balance_is_due_again(platform: Platform) -> None:
+    lounge = await Lounge.open(platform)
+    order = await lounge.book(4)
+    await store(platform, table_bookings.with_balance_payment(order, "entry", 20_000))
+
+    await platform.refund(order, [ticket.id for ticket in order.tickets[:3]])
+
+    assert table_bookings.balance_due(await platform.order(order.id)) == 7_500
+
+
+async def test_receipt_and_payment_page_have_one_line_for_the_deposit(platform: Platform) -> None:
+    lounge = await Lounge.open(platform)
+    order = await lounge.book(7)
+    name = "Table deposit: Lounge, party of 7"
+
+    row = await platform.database["receipts"].find_one({"orderId": order.id}) or {}
+
+    line, _ = receipt_document(from_document(row, Receipt)).tables[0].rows
+    assert line.cells == [name, "0%", "1", "€100.00", "€100.00"]
+    [item] = _session_params(order, "")["line_items"]
+    price = item["price_data"]
+    assert (price["product_data"]["name"], price["unit_amount"]) == (name, 10_000)

@@ -21,6 +21,7 @@ from PIL import Image, ImageChops
 from services.contracts.languages import LANGUAGES
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import GuestListEntry, Payment
+from services.ticketing.core.domain.zones import Rate, TableBooking
 from services.ticketing.core.gateways.pdf_printer import PdfPrinter
 from services.ticketing.core.gateways.typesetter import Typesetter, load_fonts
 from services.ticketing.tickets.domain import PrintableTicket
@@ -104,6 +105,23 @@ async def test_pdf_page_has_attendee_name_and_scannable_qr_code(printer: TicketP
     assert "王小明" in text[1]
     assert "venerdì 1 gennaio 2027, 00:00" in " ".join(text[0].split())
     assert "15,00" in text[0]
+
+
+@pytest.mark.parametrize("deposit", [10_000, 0])
+async def test_table_ticket_mentions_a_deposit_only_if_there_is_one(
+    printer: TicketPrinter, deposit: int
+) -> None:
+    (printable,) = tickets(["Ada"])
+    rate = Rate(name="Bottle", price=30_000, included_guests=4, deposit=deposit)
+    table = TableBooking(
+        zone_id="vip", zone_name="VIP", rate=rate, party_size=7, state="expected", hold_minutes=60
+    )
+    printable = replace(printable, order=replace(printable.order, table=table))
+
+    (text,) = texts(await printer.pdf([printable], "en"))
+
+    assert ("deposit" in text.lower(), "100.00" in text) == (bool(deposit), bool(deposit))
+    assert "15.00" not in text
 
 
 @pytest.mark.parametrize("language", [*LANGUAGES, "xx"])

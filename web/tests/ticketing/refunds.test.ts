@@ -76,3 +76,14 @@ it("lets the buyer select a transferred ticket only if its holder's account is d
   expect(isReturnable(used as Ticket)).toBe(false);
   expect(isReturnable({ ...used, isUsedWithoutCode: true } as Ticket)).toBe(true);
 });
+
+describe("a table", () => {
+  it.each([
+    [true, { price: { amount: 0 } }],
+    [true, { isTransferred: true }],
+    [false, { isReceived: true }],
+  ])("can be cancelled from a ticket: %s with %j", (expected, fields) => {
+    const ticket = { status: { value: "ACTIVE" }, price: { amount: 25 }, table: {}, ...fields };
+    expect(isReturnable(ticket as Ticket)).toBe(expected);
+  });
+});

@@ -15,12 +15,16 @@ from services.ticketing.core.domain.totals import ReceiptKind, ReceiptLink, Tax
 
 
 class Line(msgspec.Struct, frozen=True, rename="camel"):
-    """Equal tickets or add-ons. `price` is for one, in minor units, without the booking fee."""
+    """Equal tickets or add-ons. `price` is for one, in minor units, without the booking fee.
+
+    A line with a `party_size` is the deposit for a table, and `name` is its zone.
+    """
 
     name: str
     price: int
     vat_rate: int
     quantity: int
+    party_size: int | None = None
 
 
 class Receipt(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -93,11 +97,6 @@ def for_order(
     now: datetime,
 ) -> Receipt:
     """Return the receipt for everything that was bought in an order."""
-    quantities = Counter(
-        (ticket.type_name, ticket.admission_price - ticket.booking_fee, ticket.vat_rate)
-        for ticket in order.tickets
-    )
-    quantities.update(count_add_ons(order.tickets))
     return Receipt(
         id=_new_id(),
         kind="receipt",
@@ -112,11 +111,23 @@ def for_order(
         language=order.checkout.language,
         currency=order.currency,
         issued_at=now,
-        lines=tuple(Line(*key, quantity) for key, quantity in quantities.items()),
+        lines=_lines(order),
         booking_fee=order.booking_fee,
         taxes=order.taxes,
         is_test=order.is_test,
     )
+
+
+def _lines(order: Order) -> tuple[Line, ...]:
+    if booking := order.table:
+        deposit = order.total - order.booking_fee
+        return (Line(booking.zone_name, deposit, order.tickets[0].vat_rate, 1, booking.party_size),)
+    quantities = Counter(
+        (ticket.type_name, ticket.admission_price - ticket.booking_fee, ticket.vat_rate)
+        for ticket in order.tickets
+    )
+    quantities.update(count_add_ons(order.tickets))
+    return tuple(Line(*key, quantity) for key, quantity in quantities.items())
 
 
 def _new_id() -> str:

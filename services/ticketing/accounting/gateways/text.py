@@ -14,7 +14,7 @@ from babel.numbers import format_currency, format_percent
 
 from services.contracts.languages import date_locale, language_or_default
 from services.contracts.translations import Catalog
-from services.ticketing.accounting.domain.receipts import Receipt
+from services.ticketing.accounting.domain.receipts import Line, Receipt
 from services.ticketing.accounting.domain.sellers import SellerDetails
 from services.ticketing.accounting.domain.settlements import Settlement
 from services.ticketing.core.domain.commissions import EarnedCommission
@@ -114,6 +114,12 @@ def receipt_document(receipt: Receipt) -> AccountingDocument:
     )
 
 
+def _item_name(line: Line, locale: _Locale) -> str:
+    if line.party_size:
+        return locale.label("table-deposit").format(zone=line.name, count=line.party_size)
+    return locale.label("standard") if line.name == "STANDARD" else line.name
+
+
 def _item_table(receipt: Receipt, locale: _Locale) -> Table:
     total = locale.amount(receipt.total)
     if receipt.corrects:
@@ -122,7 +128,7 @@ def _item_table(receipt: Receipt, locale: _Locale) -> Table:
     rows = [
         Row(
             [
-                locale.label("standard") if line.name == "STANDARD" else line.name,
+                _item_name(line, locale),
                 locale.rate(line.vat_rate),
                 str(line.quantity),
                 locale.amount(line.price),

@@ -160,7 +160,7 @@ def _types_by_id(session: DeviceSession) -> Mapping[str, TicketType]:
 
 @dataclass(frozen=True, kw_only=True)
 class TableBalances:
-    """Marks the balance of a table as paid, at most once, in the caller's transaction."""
+    """Records the payments of a table's balance on its order, in the caller's transaction."""
 
     orders: Orders
     order_writer: OrderWriter
@@ -187,29 +187,28 @@ class TableBalances:
     async def record(self, entry: Entry) -> Entry:
         """Apply a balance that was paid. What `take` would have rejected is a conflict."""
         order = await self.orders.get(entry.order_id or "")
-        if order is None or order.table is None or not _is_payable(order, entry):
+        if order is None or not _is_payable(order, entry):
             return replace(entry, conflict="unknown-booking", order_id=None)
-        due = order.table.price - table_bookings.deposit(order)
-        if order.table.balance_entry_id is not None or not due:
-            # This conflicts with a concurrent void of the first payment, which must see this one.
-            await self._write(order, order)
+        due = table_bookings.unpaid_price(order)
+        # A payment in excess counts too, because the venue has the money until a void.
+        await self._write(order, table_bookings.with_balance_payment(order, entry.id, entry.amount))
+        if due <= 0:
             return replace(entry, conflict="already-paid")
-        await self._write(order, table_bookings.with_balance_paid(order, entry.id, entry.amount))
         return entry if entry.amount == due else entry.with_conflict("wrong-price")
 
     async def void(self, void: Entry) -> None:
-        """Make a balance due again, unless it was paid twice. Store the void's decision first."""
+        """Remove a payment from its table's booking. Store the void's decision first."""
         order = await self.orders.get(void.order_id) if void.order_id else None
         if order is None:
             return
         entries = await self.shifts.list_by_order(order.id)
         voided_ids = {item.target_id for item in entries if item.void_state == "approved"}
-        changed = table_bookings.without_balance_payment(order)
-        for item in entries:
-            if item.kind == "balance" and item.entry_id not in voided_ids:
-                changed = table_bookings.with_balance_paid(order, item.id, item.amount)
-                break
-        await self._write(order, changed)
+        amounts = {
+            item.id: item.amount
+            for item in entries
+            if item.kind == "balance" and item.entry_id not in voided_ids
+        }
+        await self._write(order, table_bookings.with_remaining_payments(order, amounts))
 
     async def _write(self, order: Order, changed: Order) -> None:
         await self.order_writer.write(order, replace(changed, version=order.version + 1))

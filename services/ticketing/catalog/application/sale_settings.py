@@ -107,7 +107,7 @@ class SaleSettings:
         async def work() -> Allotment:
             event = await lock_own_event(self.events, event_id, caller.user_id)
             ticket_type = await self.ticket_types.get(type_id)
-            if ticket_type is None or ticket_type.event_id != event_id:
+            if ticket_type is None or ticket_type.event_id != event_id or ticket_type.zone:
                 raise NotFoundError("no such ticket type")
             stored = await self.allotments.list_by_owners([GUEST_LIST_OWNER], [type_id])
             before = stored[0] if stored else _empty_allotment(ticket_type)

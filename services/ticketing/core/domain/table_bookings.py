@@ -1,6 +1,6 @@
 """Derives from an order whether it holds a table, and what its party still owes (ADR 134)."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 
 from msgspec.structs import replace
@@ -12,7 +12,7 @@ from services.ticketing.core.domain.zones import TableBooking, Zone, count_unsea
 
 
 def has_arrived(order: Order) -> bool:
-    """Return whether a guest has entered, the balance is paid, or staff have seen the party."""
+    """Return whether a guest has entered or paid at the door, or staff have seen the party."""
     booking = order.table
     if booking is None:
         return False
@@ -46,23 +46,51 @@ def deposit(order: Order) -> int:
     )
 
 
+def is_ended(order: Order) -> bool:
+    """Return whether a booking is cancelled, refunded or released, so that its price is not owed.
+
+    A no-show whose guests have entered after all still owes the price.
+    """
+    has_come_late = bool(order.table and order.table.released_ticket_ids) and holds_table(order)
+    return not order.has_tickets(*HELD, *SOLD) and not has_come_late
+
+
+def unpaid_price(order: Order) -> int:
+    """Return a table's price less its deposit and the door payments. An excess is negative."""
+    booking = order.table
+    return 0 if booking is None else booking.price - deposit(order) - booking.balance_paid
+
+
 def balance_due(order: Order) -> int:
     """Return what the box office still has to take for a table, in minor units."""
-    booking = order.table
-    if booking is None or booking.balance_entry_id is not None or not holds_table(order):
+    return 0 if is_ended(order) else max(unpaid_price(order), 0)
+
+
+def balance_to_return(order: Order) -> int:
+    """Return what the box office took in excess, or for a booking that has ended since.
+
+    A chargeback of the deposit gives the buyer no claim to the balance.
+    """
+    if order.table is None or any(ticket.is_charged_back for ticket in order.tickets):
         return 0
-    return booking.price - deposit(order)
+    return order.table.balance_paid if is_ended(order) else max(-unpaid_price(order), 0)
 
 
-def with_balance_paid(order: Order, entry_id: str, amount: int) -> Order:
-    """Return a copy of an order whose table's balance was paid in a shift entry."""
-    booking = order.table and replace(order.table, balance_paid=amount, balance_entry_id=entry_id)
+def with_balance_payment(order: Order, entry_id: str, amount: int) -> Order:
+    """Return a copy of an order with one more payment at the box office."""
+    booking = order.table and replace(
+        order.table, balance_paid=order.table.balance_paid + amount, balance_entry_id=entry_id
+    )
     return replace(order, table=booking)
 
 
-def without_balance_payment(order: Order) -> Order:
-    """Return a copy of an order whose table's balance is due again, after a void."""
-    booking = order.table and replace(order.table, balance_paid=0, balance_entry_id=None)
+def with_remaining_payments(order: Order, amounts: Mapping[str, int]) -> Order:
+    """Return a copy of an order with the payments that a void leaves, by entry ID, oldest first."""
+    booking = order.table and replace(
+        order.table,
+        balance_paid=sum(amounts.values()),
+        balance_entry_id=order.table.balance_entry_id and next(reversed(list(amounts)), None),
+    )
     return replace(order, table=booking)
 
 

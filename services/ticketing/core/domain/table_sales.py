@@ -50,6 +50,7 @@ def requested_booking(
         party_size=len(item_types),
         state="expected",
         hold_minutes=zone.hold_minutes,
+        agreed_hold_minutes=zone.hold_minutes,
     )
 
 

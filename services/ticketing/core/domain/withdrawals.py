@@ -35,6 +35,8 @@ def deadline_to_announce(before: Order | None, after: Order, user_id: str) -> da
     """Return a deadline that has just restarted, if the user has a paid ticket to return."""
     if before is None or before.restarted_deadline == after.restarted_deadline:
         return None
+    if after.table is not None and user_id != after.buyer_id:
+        return None
     # The payer can also return the tickets of a holder whose account is deleted.
     holder_ids = {user_id, DELETED_USER_ID} if user_id == after.buyer_id else {user_id}
     can_return = any(

@@ -84,9 +84,10 @@ class TableBooking(msgspec.Struct, frozen=True, kw_only=True, rename="camel", om
         rate: the rate at the time of the booking.
         table_name: the table that staff have assigned.
         hold_minutes: the no-show cut-off, as in `Zone`. It is None once no cut-off applies.
+        agreed_hold_minutes: the zone's cut-off at the time of the booking, which a move restores.
         released_ticket_ids: the tickets that a no-show has cancelled.
-        balance_paid: what the box office took.
-        balance_entry_id: the shift entry of that payment.
+        balance_paid: the sum of the payments at the box office that were not voided.
+        balance_entry_id: the latest of them. It shows that the party has come, so a move clears it.
     """
 
     zone_id: str
@@ -96,6 +97,7 @@ class TableBooking(msgspec.Struct, frozen=True, kw_only=True, rename="camel", om
     state: BookingState
     table_name: str | None = None
     hold_minutes: int | None = None
+    agreed_hold_minutes: int | None = None
     released_ticket_ids: tuple[str, ...] = ()
     balance_paid: int = 0
     balance_entry_id: str | None = None

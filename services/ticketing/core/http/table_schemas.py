@@ -37,6 +37,10 @@ class TableBookingView(TableSeatView, frozen=True, kw_only=True):
     deposit: Annotated[MoneyView, about("Part of `price` that is paid online, less refunds.")]
     balance_due: Annotated[MoneyView, about("Part of `price` that is still due at the door.")]
     balance_paid: Annotated[MoneyView, about("What the box office has taken.")]
+    balance_to_return: Annotated[
+        MoneyView, about("Part of `balancePaid` that the venue has to give back.")
+    ]
+    is_ended: Annotated[bool, about("Whether the booking was cancelled, refunded or released.")]
     minimum_spend: Annotated[MoneyView, about("What the party must consume at the table.")]
 
 
@@ -62,6 +66,8 @@ def table_booking_view(order: Order, booking: TableBooking) -> TableBookingView:
         deposit=money(table_bookings.deposit(order), order.currency),
         balance_due=money(table_bookings.balance_due(order), order.currency),
         balance_paid=money(booking.balance_paid, order.currency),
+        balance_to_return=money(table_bookings.balance_to_return(order), order.currency),
+        is_ended=table_bookings.is_ended(order),
         minimum_spend=money(booking.rate.minimum_spend, order.currency),
     )
 

@@ -12,7 +12,7 @@ from services.ticketing.core.domain.events import Event
 from services.ticketing.door.domain.reports import Headcount
 
 LineKind = Literal["ticket", "add-on", "table-deposit", "table-balance"]
-TableState = Literal["expected", "arrived", "no-show", "cancelled"]
+TableState = Literal["expected", "arrived", "no-show", "cancelled", "balance-to-return"]
 AdjustmentKind = Literal["paid-in", "paid-out", "void", "pending-void", "rejected-void"]
 MAX_ADJUSTMENTS: Final = 500
 ONLINE_TENDER: Final = "online"

@@ -59,7 +59,7 @@ class Tally:
         self._bookings: dict[str | None, tuple[Order, TableBooking]] = {}
         self._deposits: Counter[str] = Counter()
         self._balances: Counter[str | None] = Counter()
-        self._open_balance_ids: set[str] = set()
+        self._open_balance_ids: set[str | None] = set()
 
     def add_order(self, order: Order) -> None:
         """Add an order's people, and its money unless it is a door sale."""
@@ -111,7 +111,7 @@ class Tally:
             return
         if entry.shift_id not in self._counted_ids:
             if kind == "balance":
-                self._open_balance_ids.add(entry.id)
+                self._open_balance_ids.add(entry.order_id)
             return
         sign = -1 if is_void else 1
 
@@ -194,7 +194,7 @@ class Tally:
                 deposit=self._deposits[order.id],
                 balance_paid=(
                     None
-                    if booking.balance_entry_id in self._open_balance_ids
+                    if booking.balance_paid and order.id in self._open_balance_ids
                     else self._balances[order.id]
                 ),
                 balance_due=table_bookings.balance_due(order),
@@ -251,6 +251,8 @@ def _line_position(line: Line) -> tuple[tuple[int, str], int, str, int, str]:
 
 
 def _table_state(order: Order, booking: TableBooking) -> TableState:
+    if table_bookings.is_ended(order) and table_bookings.balance_to_return(order):
+        return "balance-to-return"
     if booking.state == "no-show":
         return "no-show"
     if not table_bookings.holds_table(order):

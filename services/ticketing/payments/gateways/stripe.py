@@ -548,6 +548,11 @@ def _session_params(order: Order, cancel_url: str, email: str = "") -> "SessionC
     lines = Counter((ticket.type_name, ticket.admission_price) for ticket in order.tickets)
     for (name, price, _), quantity in count_add_ons(order.tickets).items():
         lines[name, price] += quantity
+    if booking := order.table:
+        name = TEXTS.translate(
+            checkout.language, "table-deposit", zone=booking.zone_name, count=booking.party_size
+        )
+        lines = Counter([(name, order.total)])
     session = _common_params(order, cancel_url, lines)
     if checkout.title:
         for line in session["line_items"]:

@@ -184,14 +184,16 @@ def _check_confirmed(order: Order) -> None:
 
 @dataclass(frozen=True, kw_only=True)
 class CutOffFollower:
-    """Prevents an earlier start from bringing forward the cut-offs that buyers agreed to."""
+    """Keeps the cut-offs if an event starts earlier, and expects all parties again if it moves."""
 
     tables: MongoTables
 
     async def follow(self, change: EventChange) -> None:
-        """Apply a change of the date, in the caller's transaction."""
+        """Apply a change of the date or venue, in the caller's transaction."""
         if minutes := domain.minutes_brought_forward(change):
             await self.tables.extend_cut_offs(change.event_id, minutes)
+        if domain.ends_arrivals(change):
+            await self.tables.expect_again(change.event_id)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -80,7 +80,10 @@ class TableBookingController(Controller):
         limit: Number = None,
         cursor: FromQuery[str | None] = None,
     ) -> TablePartyPage:
-        """Return the confirmed bookings and the no-shows to the event's creator, oldest first."""
+        """Return the confirmed bookings and the no-shows to the event's creator, oldest first.
+
+        A booking that has ended stays in the list if it has a paid balance that was not voided.
+        """
         window = cursor_window(limit, cursor)
         orders, total = await table_bookings.list_by_event(caller, event_id, window)
         await bulk_guard.count_rows(caller, len(orders))

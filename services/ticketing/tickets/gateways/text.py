@@ -48,14 +48,15 @@ def entry_terms(printable: PrintableTicket, language: str) -> str:
     sentences.append(LABELS.translate(language, "tableParty", count=booking.party_size))
     if cut_off := table_bookings.cut_off(printable.event, booking.hold_minutes):
         time = _format_time(cut_off, printable.event, language)
-        sentences.append(LABELS.translate(language, "tableCutOff", time=time))
+        key = "tableCutOff" if booking.rate.deposit else "tableCutOffWithoutDeposit"
+        sentences.append(LABELS.translate(language, key, time=time))
     amounts = {
         "tableBalance": table_bookings.balance_due(order),
         "tableMinimumSpend": booking.rate.minimum_spend,
     }
     for key, amount in amounts.items():
         if amount and printable.ticket.holder_id is None:
-            text = format_currency(major(amount, order.currency), order.currency, locale=language)
+            text = _format_amount(amount, order.currency, language)
             sentences.append(LABELS.translate(language, key, amount=text))
     return " ".join(sentences)
 
@@ -67,10 +68,21 @@ def title(printable: PrintableTicket) -> str:
 
 def price(printable: PrintableTicket, language: str) -> str:
     """Format the price paid for a ticket in the given language."""
-    if not printable.ticket.price and printable.order.table is None:
+    if not printable.ticket.price:
         return LABELS[language]["free"]
-    currency = printable.order.currency
-    return format_currency(major(printable.ticket.price, currency), currency, locale=language)
+    return _format_amount(printable.ticket.price, printable.order.currency, language)
+
+
+def _price_facts(printable: PrintableTicket, language: str) -> dict[str, str]:
+    order = printable.order
+    if order.table is None:
+        return {"price": price(printable, language)}
+    deposit = order.table.rate.deposit
+    return {"tableDeposit": _format_amount(deposit, order.currency, language)} if deposit else {}
+
+
+def _format_amount(amount: int, currency: str, language: str) -> str:
+    return format_currency(major(amount, currency), currency, locale=language)
 
 
 def type_name(ticket: Ticket, language: str) -> str:
@@ -91,7 +103,7 @@ def order_facts(printable: PrintableTicket, language: str) -> dict[str, str]:
     return {
         "order": printable.order.number,
         "ordered": _format_time(printable.order.created_at, printable.event, language),
-        "price": price(printable, language),
+        **_price_facts(printable, language),
         "seller": printable.seller_name,
     }
 

@@ -65,6 +65,7 @@ void restoreSession().then(() => (isSessionKnown.value = true));
           <OwnTickets :event-id="id" />
           <UnpaidOrder :key="userId" :event-id="id" />
           <template v-if="route.query.zone">
+            <OtherHolds :event-id="id" />
             <TableCheckout :event="event" :promo="promo" />
             <SellerDetails :organization-id="event.creatorId" />
           </template>

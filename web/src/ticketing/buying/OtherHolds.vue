@@ -9,18 +9,20 @@ import { useReleaseHold } from "@/ticketing/orders/orders";
 import type { TicketType } from "@/ticketing/types";
 import { userId } from "@/users/session";
 
-const { eventId, types } = defineProps<{ eventId: string; types: TicketType[] }>();
+/** Without `types`, the orders are those for tables. */
+const { eventId, types = undefined } = defineProps<{ eventId: string; types?: TicketType[] }>();
 
-const heldCount = () => types.reduce((sum, type) => sum + type.heldQuantity, 0);
+const heldCount = () => types?.reduce((sum, type) => sum + type.heldQuantity, 0);
 const { data: orders } = useQuery({
-  key: () => ["ticketing", "holds", userId.value, eventId, heldCount()],
-  enabled: () => userId.value !== "" && heldCount() > 0,
+  key: () => ["ticketing", "holds", userId.value, eventId, heldCount() ?? "tables"],
+  enabled: () => userId.value !== "" && heldCount() !== 0,
   query: async () => {
     const query = { eventId, orderStatus: "PENDING" } as const;
     const params = { path: { user_id: userId.value }, query };
     const { items } = await body(ticketing.GET("/users/{user_id}/orders", { params }));
     return items.filter(
-      ({ id, paymentUrl }) => paymentUrl && id !== loadPurchase(eventId)?.hold?.orderId,
+      ({ id, paymentUrl, table }) =>
+        paymentUrl && (types ? !table : table) && id !== loadPurchase(eventId)?.hold?.orderId,
     );
   },
 });

@@ -139,8 +139,8 @@ const { mutate: retryRefund } = useRetryRefund();
     </RouterLink>
     <TicketDialog v-model="openTicket" :event="event" :tickets="validTickets" />
     <OrderSummary :order="order">
-      <template v-if="order.total.amount && order.status.value === 'COMPLETED'">
-        <RefundPolicy v-if="order.refundPolicy" :tiers="order.refundPolicy" />
+      <template v-if="(order.total.amount || order.table) && order.status.value === 'COMPLETED'">
+        <RefundPolicy v-if="order.total.amount && order.refundPolicy" :tiers="order.refundPolicy" />
         <div>
           <RefundRequest :order-id="order.id" :tickets="order.tickets" :event="event" />
         </div>

@@ -59,8 +59,13 @@ const { mutate: retryRefund } = useRetryRefund();
           >
             {{ t("transfers.payerHint") }}
           </p>
-          <template v-if="order.total.amount && order.status.value !== 'CANCELLED'">
-            <RefundPolicy v-if="order.refundPolicy" :tiers="order.refundPolicy" />
+          <template
+            v-if="(order.total.amount || order.table) && order.status.value !== 'CANCELLED'"
+          >
+            <RefundPolicy
+              v-if="order.total.amount && order.refundPolicy"
+              :tiers="order.refundPolicy"
+            />
             <div v-if="order.status.value === 'COMPLETED'">
               <RefundRequest :order-id="id" :tickets="order.tickets" :event="event" />
             </div>

@@ -3,7 +3,7 @@
 import { computed } from "vue";
 import { useEvent } from "@/events/queries";
 import { t } from "@/kit/language";
-import { formatMoney } from "@/kit/money";
+import { formatMoney, formatPrice } from "@/kit/money";
 import TableSeat from "@/ticketing/tables/TableSeat.vue";
 import type { Booking } from "@/ticketing/tables/zones";
 
@@ -32,6 +32,9 @@ const rows = computed(() =>
         <dd class="number">{{ formatMoney(booking[name].amount, booking[name].currency) }}</dd>
       </div>
     </dl>
+    <p v-if="booking.balanceToReturn.amount" class="notice small">
+      {{ t("tables.venueReturns", { money: formatPrice(booking.balanceToReturn) }) }}
+    </p>
   </div>
 </template>
 

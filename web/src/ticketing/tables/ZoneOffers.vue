@@ -3,6 +3,7 @@
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
+import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
 import { usePromotion } from "@/ticketing/buying/promotion";
 import { heldItems } from "@/ticketing/buying/purchase";
 import { partySizes } from "@/ticketing/tables/party";
@@ -47,6 +48,11 @@ function describe(zone: Zone): string {
           </RouterLink>
         </li>
       </ul>
+      <!-- A zone may be full only because this user holds its last table. -->
+      <OtherHolds
+        v-if="canBook && data.some((zone) => !zone.partySizes.length)"
+        :event-id="eventId"
+      />
     </QueryResult>
   </section>
 </template>

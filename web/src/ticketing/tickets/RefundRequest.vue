@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Returns some or all paid tickets of one order, after showing the exact refund. */
+/** Returns some or all paid tickets of one order, or its whole table, after showing the exact refund. */
 import { computed, ref } from "vue";
 import type { Event } from "@/events/queries";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
@@ -32,12 +32,15 @@ const returnable = computed(() => tickets.filter(isReturnable));
 const ticketIds = computed(() =>
   returnable.value.map(({ id }) => id).filter((id) => checkedIds.value.includes(id)),
 );
-const { quote, error, refetch } = useReturnQuote(orderId, () =>
-  isOpen.value ? ticketIds.value : [],
-);
+const isTable = computed(() => tickets.some(({ table }) => table));
+const title = computed(() => t(isTable.value ? "tables.cancel" : "ticketing.requestRefund"));
+const { quote, error, refetch } = useReturnQuote(orderId, () => {
+  if (!isOpen.value) return [];
+  return isTable.value ? "all" : ticketIds.value;
+});
 const submission = useReturn(orderId, () => {
   isOpen.value = false;
-  showToast(t("returns.done"));
+  showToast(t(isTable.value ? "tables.cancelled" : "returns.done"));
 });
 const canConfirm = computed(() => quote.value !== undefined && !submission.isLoading.value);
 
@@ -63,10 +66,11 @@ function confirm(): void {
 <template>
   <template v-if="returnable.length || wasOpened">
     <button type="button" class="button" :aria-disabled="!returnable.length" @click="open">
-      {{ t("ticketing.requestRefund") }}<slot />
+      {{ title }}<slot />
     </button>
-    <ModalDialog v-model="isOpen" :title="t('ticketing.requestRefund')">
-      <fieldset v-if="returnable.length" class="stack small">
+    <ModalDialog v-model="isOpen" :title="title">
+      <p v-if="isTable">{{ t("tables.cancelHint") }}</p>
+      <fieldset v-else-if="returnable.length" class="stack small">
         <legend>{{ t("returns.choose") }}</legend>
         <label v-for="ticket in returnable" :key="ticket.id">
           <input v-model="checkedIds" type="checkbox" :value="ticket.id" />
@@ -84,7 +88,7 @@ function confirm(): void {
       </p>
       <div v-if="returnable.length" class="stack small outcome" role="status">
         <p v-if="!ticketIds.length">{{ t("ticketing.chooseOne") }}</p>
-        <template v-else-if="quote">
+        <template v-else-if="quote && (!isTable || returnable.some(({ price }) => price.amount))">
           <p class="row apart strong amount">
             <span>{{ t("returns.amount") }}</span>
             <span class="number">{{ formatPrice(quote.amount) }}</span>
@@ -101,15 +105,13 @@ function confirm(): void {
         </template>
         <p v-else-if="isNotRefundable(error)">
           {{ t("returns.notRefundable") }}
-          <template v-if="tickets.some(({ table }) => table)">{{
-            t("tables.returnWhole")
-          }}</template>
+          <template v-if="isTable">{{ t("tables.returnWhole") }}</template>
         </p>
         <p v-else-if="error" class="row apart">
           {{ t("returns.quoteUnavailable") }}
           <button type="button" class="button" @click="refetch">{{ t("retry") }}</button>
         </p>
-        <div v-else class="skeleton" aria-busy="true" />
+        <div v-else-if="!quote" class="skeleton" aria-busy="true" />
       </div>
       <div class="row small">
         <button
@@ -119,7 +121,7 @@ function confirm(): void {
           :aria-disabled="!canConfirm"
           @click="confirm"
         >
-          {{ t("returns.confirm", { count: ticketIds.length }) }}
+          {{ isTable ? title : t("returns.confirm", { count: ticketIds.length }) }}
         </button>
         <ContactOrganizer v-if="event && !event.isHidden" :event="event" />
       </div>

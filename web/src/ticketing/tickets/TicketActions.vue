@@ -15,12 +15,12 @@ const { event, tickets } = defineProps<{ event: Event; tickets: Ticket[] }>();
 /** The maximum number of tickets in one PDF. */
 const MAX_PAGES = 100;
 
-/** The order numbers by order ID. A refund applies to one order. */
+/** The numbers of the orders for paid tickets or a table, by ID. A refund applies to one order. */
 const paidOrders = computed(
   () =>
     new Map(
       tickets
-        .filter(({ price }) => price.amount)
+        .filter(({ price, table, isReceived }) => (table ? !isReceived : price.amount))
         .map((ticket) => [ticket.orderId, ticket.orderNumber]),
     ),
 );

@@ -48,11 +48,12 @@ const showsResale = computed(() => {
   return !transfer.value && type && terms.value && canResell(ticket, type, terms.value);
 });
 const showsReturn = computed(
-  () => isAvailable.value && !costMoney(ticket) && event?.status === "PUBLISHED",
+  () => isAvailable.value && !ticket.table && !costMoney(ticket) && event?.status === "PUBLISHED",
 );
 const showsRefund = computed(
   () =>
     ticket.isReceived &&
+    !ticket.table &&
     costMoney(ticket) &&
     !ticket.isRefundExcluded &&
     (isAvailable.value || isListed.value || ticket.isUsedWithoutCode),

@@ -13,20 +13,24 @@ import type { Ticket } from "@/ticketing/types";
  * Returns whether a ticket cost money, is unused and is held by no other account.
  *
  * A check-in without the code never prevents a withdrawal after a move, so the server decides.
+ * It also decides about a table, which only its buyer can cancel, with or without a deposit.
  */
 export function isReturnable(ticket: Ticket): boolean {
   if (ticket.isRefundExcluded) return false;
   const isValid =
     isUnused(ticket) || !!ticket.isUsedWithoutCode || ticket.resaleStatus === "listed";
+  if (ticket.table) return isValid && !ticket.isReceived;
   return ticket.price.amount > 0 && isValid && (!ticket.isTransferred || !!ticket.isHolderDeleted);
 }
 
-/** Queries the refund for some tickets of an order. Without ticket IDs, nothing is requested. */
-export function useReturnQuote(orderId: string, ticketIds: () => string[]) {
+/** Queries the refund for some or all tickets of an order. An empty list requests nothing. */
+export function useReturnQuote(orderId: string, ticketIds: () => string[] | "all") {
   const query = useQuery({
     key: () => ["ticketing", "return quote", orderId, ticketIds()],
     query: () => {
-      const params = { path: { order_id: orderId }, query: { ticketIds: ticketIds().join(",") } };
+      const ids = ticketIds();
+      const query = ids === "all" ? {} : { ticketIds: ids.join(",") };
+      const params = { path: { order_id: orderId }, query };
       return body(
         ticketing.GET("/orders/{order_id}/return-quote", {
           params,

@@ -40,7 +40,7 @@ function partiesOf({ id }: Zone) {
 }
 
 function freeTables(zone: Zone, ownId: string): Zone["tables"] {
-  const seated = partiesOf(zone).filter(({ booking }) => booking.state !== "no-show");
+  const seated = partiesOf(zone).filter(({ booking }) => !booking.isEnded);
   const own = seated.find(({ orderId }) => orderId === ownId)?.booking.tableName;
   const taken = seated.map(({ booking }) => booking.tableName);
   return zone.tables.filter(({ name }) => name === own || !taken.includes(name));

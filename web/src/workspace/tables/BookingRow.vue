@@ -30,12 +30,14 @@ const tables = computed(() =>
   freeTables.filter(({ maxParty }) => maxParty >= booking.value.partySize),
 );
 const amounts = computed(() =>
-  (["balanceDue", "balancePaid", "minimumSpend"] as const)
+  (["balanceDue", "balancePaid", "balanceToReturn", "minimumSpend"] as const)
     .map((key) => ({ key, ...booking.value[key] }))
     .filter(({ amount }) => amount)
     .map(({ key, amount, currency }) => `${t(`tables.${key}`)} ${formatMoney(amount, currency)}`),
 );
+const isCancelled = computed(() => booking.value.isEnded && booking.value.state !== "no-show");
 const status = computed(() => {
+  if (isCancelled.value) return t("tables.state.ended");
   const { state, holdMinutes, partySize } = booking.value;
   if (party.enteredGuests)
     return t("guests.arrived", { arrived: party.enteredGuests, total: partySize });
@@ -77,11 +79,11 @@ function recordArrival(): void {
         <bdi>{{ name }}</bdi> · {{ t("tables.guests", { count: booking.partySize }) }}
       </p>
       <p class="quiet small">{{ [booking.rateName, ...amounts].join(" · ") }}</p>
-      <StatusBadge :tone="TONES[booking.state]">{{ status }}</StatusBadge>
+      <StatusBadge :tone="isCancelled ? 'bad' : TONES[booking.state]">{{ status }}</StatusBadge>
     </div>
-    <div class="row small">
+    <div v-if="!isCancelled || party.canReinstate" class="row small">
       <select
-        v-if="booking.state !== 'no-show'"
+        v-if="!booking.isEnded"
         v-model="tableName"
         :aria-label="t('tables.tableOf', { name })"
         @change="assign"
