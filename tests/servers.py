@@ -39,12 +39,16 @@ OPTIONS = {
         "--spi-password-hashing--argon2--memory=64",
     ),
     # The TTL monitor would delete documents that tests store with a fake clock set in the past.
-    # Test commands enable fail points.
+    # Test commands enable fail points. The files of a dropped database stay open until the snapshot
+    # history and a checkpoint have passed, and the default six minutes can exceed the file limit.
     "mongod": (
         "--setParameter",
         "ttlMonitorEnabled=false",
         "--setParameter",
         "enableTestCommands=1",
+        "--setParameter",
+        "minSnapshotHistoryWindowInSeconds=20",
+        "--syncdelay=10",
     ),
 }
 
