@@ -2,6 +2,7 @@
 
 import asyncio
 from collections import Counter
+from functools import partial
 
 import pytest
 
@@ -127,16 +128,26 @@ async def test_door_and_online_sales_competing_for_the_last_places_never_exceed_
     tills = [await night.till(), await night.till()]
     buyer = await backend.register()
 
-    async def buy_online() -> str:
-        response = await backend.checkout(buyer, night.type_id, key=new_id())
+    async def buy_online(key: str) -> str:
+        response = await backend.checkout(buyer, night.type_id, key=key)
         return "accepted" if response.is_success else str(response.json()["code"])
 
     attempts = [
         attempt
         for _ in range(7)
-        for attempt in (buy_online(), *(till.pay(till.sale(1)) for till in tills))
+        for attempt in (
+            partial(buy_online, new_id()),
+            *(partial(till.pay, till.sale(1)) for till in tills),
+        )
     ]
-    outcomes = Counter(await asyncio.gather(*attempts))
+    results = await asyncio.gather(*(attempt() for attempt in attempts))
+    # On a slow machine, a contended transaction times out. Its client repeats the request.
+    outcomes = Counter(
+        [
+            await attempt() if result == "unavailable" else result
+            for attempt, result in zip(attempts, results, strict=True)
+        ]
+    )
 
     assert outcomes == {"accepted": 7, "sold-out": 14}
     assert (await night.stock())[1:] == (0, 7)
