@@ -171,7 +171,10 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
     )
     guest_key = guest_checkout_wiring.build_key(core)
     audience = audience_wiring.build(core, secrets=guest_key.secrets, sellers=accounting.sellers)
-    barred_list = barred_list_wiring.build(core)
+    senders = HttpSenders(
+        users_url=core.settings.users_url, tokens=context.tokens, client=context.client
+    )
+    barred_list = barred_list_wiring.build(core, is_verified=senders.is_verified)
     checkout = checkout_wiring.build(
         core,
         bars=barred_list.checks,
@@ -202,9 +205,8 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
     guest_list = guest_list_wiring.build(
         core,
         order_writer=order_writer,
-        senders=HttpSenders(
-            users_url=core.settings.users_url, tokens=context.tokens, client=context.client
-        ),
+        senders=senders,
+        bars=barred_list.checks,
     )
     outside_tickets = outside_tickets_wiring.build(core, order_writer=order_writer)
     imports = imports_wiring.build(

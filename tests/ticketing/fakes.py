@@ -603,6 +603,9 @@ class NoBars:
     async def covers(self, *_: object) -> bool:
         return False
 
+    async def error_for(self, *_: object, **__: object) -> Exception:
+        return AssertionError("no one is barred")
+
     async def covers_holder(self, *_: object) -> bool:
         return False
 

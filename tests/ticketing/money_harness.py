@@ -195,7 +195,7 @@ class Pod(UseCases):
             guest_list_wiring.build_event_follower(core),
             tables_wiring.build_event_follower(core),
         ]
-        self.barred_list = barred_list_wiring.build(core)
+        self.barred_list = barred_list_wiring.build(core, is_verified=AsyncMock(return_value=True))
         self.bars = self.barred_list.checks
         self.wire_sales(provider)
         self.questions = questions_wiring.build(
@@ -220,7 +220,9 @@ class Pod(UseCases):
             revoked_codes=self.revoked_codes,
             guest_ids=GuestSecrets(lambda: "guest key"),
         )
-        guest_list = guest_list_wiring.build(core, order_writer=self.order_writer, senders=Mock())
+        guest_list = guest_list_wiring.build(
+            core, order_writer=self.order_writer, senders=Mock(), bars=self.bars
+        )
         self.guests = guest_list.use_cases
         self.outside_tickets = outside_wiring.build(core, order_writer=self.order_writer).use_cases
         revoked_links = revocations.Revocations(database, "guest order link")

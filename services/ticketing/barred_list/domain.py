@@ -4,6 +4,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Final
 
 import msgspec
+from msgspec.structs import replace
 
 from services.contracts.addresses import canonical
 from services.contracts.errors import InvalidError
@@ -40,6 +41,22 @@ class Bar(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaul
     email: str = ""
     username: str = ""
     subject_id: str | None = None
+
+
+def merged(new: Bar, earlier: Bar) -> Bar:
+    """Return an earlier entry, extended by a new one about the same person. It ends no sooner."""
+    # The username is erased with its subject, so both must come from the same entry.
+    subject = earlier if new.subject_id is None else new
+    return replace(
+        earlier,
+        name=new.name,
+        reason=new.reason or earlier.reason,
+        keys=tuple(sorted({*earlier.keys, *new.keys})),
+        expires_at=max(earlier.expires_at, new.expires_at),
+        email=new.email or earlier.email,
+        username=subject.username,
+        subject_id=subject.subject_id,
+    )
 
 
 def address_keys(email: str) -> set[str]:

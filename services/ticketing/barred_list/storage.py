@@ -52,11 +52,24 @@ class MongoBars:
         """Store a new entry."""
         await self._rows.insert_one(to_document(bar), session=mongo.session())
 
-    async def delete(self, bar_id: str, organization_id: str | None = None) -> bool:
-        """Delete an entry, optionally only from one list. Return whether it existed."""
-        owner = {} if organization_id is None else {"organizationId": organization_id}
-        result = await self._rows.delete_one({"_id": bar_id, **owner}, session=mongo.session())
-        return result.deleted_count == 1
+    async def get(self, bar_id: str) -> Bar | None:
+        """Return an entry, or None."""
+        row = await self._rows.find_one({"_id": bar_id}, session=mongo.session())
+        return from_document(row, Bar) if row else None
+
+    async def list_of_person(self, bar: Bar, at: datetime) -> list[Bar]:
+        """Return the list's entries in force that share an account or a mailbox, newest first."""
+        query = {
+            "organizationId": bar.organization_id,
+            "keys": {"$in": [key for key in bar.keys if not key.startswith("ticket_")]},
+            "expiresAt": {"$gt": at},
+        }
+        rows = self._rows.find(query, session=mongo.session()).sort("createdAt", DESCENDING)
+        return [from_document(row, Bar) async for row in rows.limit(MAX_ENTRIES)]
+
+    async def delete(self, bar_id: str) -> None:
+        """Delete an entry, if it exists."""
+        await self._rows.delete_one({"_id": bar_id}, session=mongo.session())
 
     async def count(self, organization_id: str) -> int:
         """Count the entries of an organization."""

@@ -1,5 +1,6 @@
 """Wires barred lists."""
 
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
 from services.kit.storage.revocations import Revocations
@@ -21,7 +22,7 @@ class BarredList:
     holdings: BarData
 
 
-def build(core: Core) -> BarredList:
+def build(core: Core, *, is_verified: Callable[[str], Awaitable[bool]]) -> BarredList:
     """Build the use cases that manage barred lists and check people against them."""
     bars = MongoBars(core.database)
     people = MongoPeople(core.database)
@@ -30,6 +31,7 @@ def build(core: Core) -> BarredList:
         bars=bars,
         people=people,
         checks=checks,
+        is_verified=is_verified,
         events=core.events,
         orders=core.orders,
         lifted=Revocations(core.database, "bar"),

@@ -32,7 +32,7 @@ from services.ticketing.core.application import outgoing_messages
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.orders import ERASURE_INTERVAL_SECONDS
-from services.ticketing.core.application.ports import Allotments, Events, Orders, TicketTypes
+from services.ticketing.core.application.ports import Allotments, Bars, Events, Orders, TicketTypes
 from services.ticketing.core.domain.emails import LIMIT_PERIOD
 from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.events import Event, User, check_sales_allowed
@@ -82,6 +82,7 @@ class GuestListUseCases:
     read_audit: audit.ReadAudit
     transaction: Transaction
     senders: HttpSenders
+    bars: Bars
     clock: Clock = utc_now
 
     async def list_by_event(
@@ -103,7 +104,8 @@ class GuestListUseCases:
                 organization or of the acting member is not verified.
             KeyReusedError: the key was used for another request.
             InvalidError: the event has no such host.
-            ConflictError: the stock or the allowance is too small, or the event accepts no guests.
+            ConflictError: the stock or the allowance is too small, the event accepts no guests,
+                or the address is barred.
             TooManyRequestsError: the organization or the recipient has reached the daily limit.
         """
         await self._check_seller(caller, event_id)
@@ -146,6 +148,9 @@ class GuestListUseCases:
             message = "ticketTypeId: expected a ticket type, not a table zone"
             raise InvalidError(message, field="ticketTypeId")
         if invitation.email:
+            if await self.bars.covers(event, "", invitation.email):
+                message = "email: this address is on your barred list: lift the bar first"
+                raise ConflictError(message, code="recipient-barred", field="email")
             recent = await self.guest_list.lock_recent_emails(event.creator_id, now - LIMIT_PERIOD)
             domain.check_email_limits(recent, invitation.email, now)
         order = invitation.to_order(order_id, ticket_type, event, now)

@@ -271,7 +271,7 @@ class ComplimentaryController(Controller):
             503,
             codes={
                 403: ["email-not-verified"],
-                409: ["sold-out", "guests-closed", "sales-stopped"],
+                409: ["sold-out", "guests-closed", "sales-stopped", "recipient-barred"],
                 429: ["daily-limit"],
             },
         ),

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.order_writer import OrderWriter
+from services.ticketing.core.application.ports import Bars
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.guest_hosts.storage import MongoHosts
 from services.ticketing.guest_list.application import (
@@ -29,7 +30,7 @@ def build_event_follower(core: Core) -> GuestListFollower:
     return GuestListFollower(guest_list=MongoGuestList(core.database), outbox=core.outbox)
 
 
-def build(core: Core, *, order_writer: OrderWriter, senders: HttpSenders) -> GuestList:
+def build(core: Core, *, order_writer: OrderWriter, senders: HttpSenders, bars: Bars) -> GuestList:
     """Build the use cases that give tickets away, and the job that erases the guests' names."""
     guest_list = MongoGuestList(core.database)
     guests = GuestListUseCases(
@@ -47,6 +48,7 @@ def build(core: Core, *, order_writer: OrderWriter, senders: HttpSenders) -> Gue
         read_audit=core.read_audit,
         transaction=core.transaction,
         senders=senders,
+        bars=bars,
         clock=core.clock,
     )
     retention = GuestRetention(events=core.events, guest_list=guest_list, clock=core.clock)

@@ -126,7 +126,34 @@ async def test_barred_guest_stays_hidden_and_escapes_by_neither_correction_nor_e
     assert await warned_ids(sale) == ticket_ids
     (await link.call("DELETE", "/personal-data")).raise_for_status()
     assert await warned_ids(sale) == ticket_ids
-    assert error_of(await guest.checkout(sale.type_id)) == (403, "barred")
+    # The address was only typed, so its owner is not barred.
+    assert (await guest.checkout(sale.type_id)).is_success
+
+
+async def test_unverified_account_neither_learns_of_a_bar_nor_passes_one_on(
+    backend: Backend,
+) -> None:
+    sale = await LiveSale.open(backend, price=0)
+    spy, troublemaker = await backend.register(), await backend.register()
+    await bar(backend, sale.club, email=spy.email.replace("@", "+own@"))
+    assert error_of(await backend.checkout(spy, sale.type_id)) == (403, "email-not-verified")
+
+    (await backend.checkout(troublemaker, sale.type_id)).raise_for_status()
+    (attendee,) = (await sale.call("GET", "attendees"))["items"]
+    for person in ({"ticketId": attendee["ticketId"]}, {"username": troublemaker.username}):
+        await bar(backend, sale.club, **person)
+    assert error_of(await backend.checkout(troublemaker, sale.type_id)) == (403, "barred")
+    assert (await Buyer(backend, troublemaker.email).checkout(sale.type_id)).is_success
+    assert await warned_ids(sale) == [attendee["ticketId"]]
+
+
+async def test_complimentary_ticket_is_not_sent_to_a_barred_address(backend: Backend) -> None:
+    sale = await LiveSale.open(backend)
+    await verify_email(backend, sale.club)
+    await bar(backend, sale.club, email="max@example.com")
+    fields = {"ticketTypeId": sale.type_id, "name": "Max", "email": "Max+vip@example.com"}
+    response = await sale.send("POST", "complimentary-tickets", sale.club, **fields)
+    assert error_of(response) == (409, "recipient-barred")
 
 
 async def test_account_that_claims_a_barred_guest_order_stays_barred_with_a_new_address(
@@ -154,6 +181,7 @@ async def test_entry_is_exported_outlasts_its_account_and_is_erased_with_the_org
 ) -> None:
     sale = await LiveSale.open(backend)
     person = await backend.register()
+    await verify_email(backend, person)
     order, _ = await sale.buy(person)
     await bar(backend, sale.club, username=person.username)
     assert "Fight" in await export(backend, person)

@@ -115,6 +115,22 @@ async def test_bar_applies_to_events_that_start_before_it_expires_or_is_lifted(
     assert not (await barred_list.list_bars(as_user(CLUB), CLUB, Window(10, 0))).items
 
 
+async def test_second_bar_extends_the_entry_and_one_lift_ends_it(platform: Platform) -> None:
+    sale = await Sale.open(platform, 10)
+    barred_list = platform.pod.barred_list.management
+    await account(platform, "max", ADDRESS)
+    first = await bar(platform, username="max")
+    for person in ({"username": "max"}, {"email": ADDRESS}):
+        again = await bar(platform, CLUB, 10, **person)
+        assert (again.id, again.subject_id) == (first.id, "max")
+    (entry,) = (await barred_list.list_bars(as_user(CLUB), CLUB, Window(10, 0))).items
+    assert entry.expires_at > platform.clock() + timedelta(days=29)
+
+    await barred_list.bars.insert(replace(first, id="bar_concurrent"))
+    await barred_list.lift(as_user(CLUB), CLUB, first.id)
+    await sale.check_out("max")
+
+
 async def test_bar_cancels_an_unpaid_order_and_a_late_payment_gets_a_warning(
     platform: Platform,
 ) -> None:

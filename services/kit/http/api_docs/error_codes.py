@@ -26,6 +26,7 @@ MEANINGS: Final = {
     "second-factor-required": "The caller must sign in with a second factor.",
     "otp-required": "The account requires a valid one-time code in `otp`.",
     "passkey-required": "The account's second factor works only on Keycloak's sign-in page.",
+    "recipient-barred": "The address is on the organization's barred list.",
     "reserved-name": "The name imitates the site or its staff.",
     "required-action": "The user must first complete an action on Keycloak's sign-in page.",
     # Account security

@@ -3,13 +3,14 @@
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
+from services.contracts.errors import ForbiddenError
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
 from services.ticketing.barred_list.domain import address_keys, relevant_time, ticket_key
 from services.ticketing.barred_list.storage import MongoBars, MongoPeople
 from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.domain import holders
-from services.ticketing.core.domain.bars import BarredTicket
+from services.ticketing.core.domain.bars import BarredTicket, barred_error
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, Ticket
 
@@ -37,6 +38,14 @@ class BarChecks:
         """Return whether the holder of a ticket is barred from its event."""
         keys = await self.people.keys_of_holder(order, ticket)
         return await self._has_bar(event, {ticket_key(ticket), *keys})
+
+    async def error_for(self, event: Event, user_id: str, *, is_proven: bool) -> ForbiddenError:
+        """Return the error for a caller whom a bar covers."""
+        bars = () if is_proven else await self.bars.find_by_keys(event.creator_id, {user_id})
+        if is_proven or bars:
+            return barred_error()
+        message = "email: verify your address, then refresh your token or sign in again"
+        return ForbiddenError(message, code="email-not-verified", field="email")
 
     async def _has_bar(self, event: Event, keys: Collection[str]) -> bool:
         at = relevant_time(event, self.clock())

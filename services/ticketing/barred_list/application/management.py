@@ -1,15 +1,19 @@
 """Adds, lists and lifts the bars of an organization."""
 
+import asyncio
 import uuid
-from collections.abc import Iterable, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from functools import reduce
+from itertools import compress
 from typing import NamedTuple
 
 from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import ConflictError, ForbiddenError, InvalidError, NotFoundError
+from services.contracts.guest_buyers import is_guest_buyer
 from services.contracts.roles import ORGANIZATION
 from services.kit import audit
 from services.kit.http.paging import Page, Window, page_from_lookahead
@@ -26,9 +30,12 @@ from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Events, Orders
-from services.ticketing.core.domain import emails
+from services.ticketing.core.domain import emails, holders
 from services.ticketing.core.domain.bars import BarredTicket
 from services.ticketing.core.domain.orders import Order
+
+# Bounds the calls to the users service. Further accounts are still recognized by their address.
+MAX_ALIASES = 20
 
 
 class BarRequest(NamedTuple):
@@ -47,12 +54,14 @@ class BarManagement:
     """The methods raise `ForbiddenError` unless the caller is the organization.
 
     Args:
+        is_verified: returns whether an account has proven its current address.
         lifted: records lifted bars, so that a restore does not bring them back.
     """
 
     bars: MongoBars
     people: MongoPeople
     checks: BarChecks
+    is_verified: Callable[[str], Awaitable[bool]]
     events: Events
     orders: Orders
     lifted: Revocations
@@ -66,7 +75,7 @@ class BarManagement:
     async def add(self, caller: Identity, organization_id: str, request: BarRequest) -> Bar:
         """Bar a person, and cancel their unpaid orders. Their tickets stay valid.
 
-        The result is the same whether or not an address has an account, tickets or another entry.
+        A person has one entry. If they are barred already, that entry is extended and returned.
 
         Raises:
             InvalidError: a field is invalid, or names no account or no ticket of the organization.
@@ -90,19 +99,34 @@ class BarManagement:
         event_ids = await self.people.open_event_ids(organization_id, now)
         holdings = await self.people.holdings(event_ids, [bar])
         ticket_keys = [domain.ticket_key(holding.ticket) for holding in holdings]
-        keys = {*bar.keys, *await self.people.accounts(bar.keys), *ticket_keys}
+        keys = {*bar.keys, *await self._proven_accounts(bar), *ticket_keys}
         bar = replace(bar, keys=tuple(sorted(keys)))
 
-        async def work() -> None:
-            if await self.bars.count(organization_id) >= MAX_ENTRIES:
+        async def work() -> Bar:
+            earlier = await self.bars.list_of_person(bar, now)
+            if not earlier and await self.bars.count(organization_id) >= MAX_ENTRIES:
                 message = f"a barred list has at most {MAX_ENTRIES} entries"
                 raise ConflictError(message, code="bar-limit")
-            await self.bars.insert(bar)
-            await audit.record_team_action(self.outbox, caller, "bar.add", bar.id)
+            for entry in earlier:
+                await self.bars.delete(entry.id)
+            merged = reduce(domain.merged, earlier, bar)
+            await self.bars.insert(merged)
+            await audit.record_team_action(self.outbox, caller, "bar.add", merged.id)
+            return merged
 
-        await self.transaction(work)
-        await self._end_checkouts(bar, {order.id: order for order, _, _ in holdings}.values())
-        return bar
+        stored = await self.transaction(work)
+        await self._end_checkouts(stored, {order.id: order for order, _, _ in holdings}.values())
+        return stored
+
+    async def _proven_accounts(self, bar: Bar) -> list[str]:
+        user_ids = list(await self.people.accounts(bar.keys))[:MAX_ALIASES]
+        proofs = await asyncio.gather(*map(self.is_verified, user_ids))
+        return list(compress(user_ids, proofs))
+
+    async def _proven_keys(self, user_id: str, keys: set[str]) -> set[str]:
+        """Omit an account's address unless it is verified, because it may be a stranger's."""
+        is_proven = not keys - {user_id} or is_guest_buyer(user_id)
+        return keys if is_proven or await self.is_verified(user_id) else {user_id}
 
     async def _with_person(self, caller: Identity, bar: Bar, request: BarRequest) -> Bar:
         if sum(map(bool, (request.email, request.username, request.ticket_id))) != 1:
@@ -119,7 +143,7 @@ class BarManagement:
             user_id = await self.people.find_account(username)
             if user_id is None:
                 raise InvalidError("username: no such account", field="username")
-            keys = await self.people.keys_of_user(user_id)
+            keys = await self._proven_keys(user_id, await self.people.keys_of_user(user_id))
             return replace(bar, username=username, subject_id=user_id, keys=tuple(keys))
         return await self._with_holder(bar, request.ticket_id)
 
@@ -133,9 +157,15 @@ class BarManagement:
         if not keys:
             message = "ticketId: its holder has neither an account nor an email address"
             raise InvalidError(message, code="unknown-holder", field="ticketId")
-        is_given_away = order.guest is not None and ticket.holder_id is None
-        subject_id = None if is_given_away else order.holder_of(ticket)
-        return replace(bar, subject_id=subject_id, keys=tuple(keys))
+        if order.guest is not None and ticket.holder_id is None:
+            return replace(bar, keys=tuple(keys))
+        holder_id = order.holder_of(ticket)
+        if order.guest_buyer is None or ticket.holder_id is not None:
+            keys = await self._proven_keys(holder_id, keys)
+        elif order.guest_buyer.is_unconfirmed:
+            # The buyer may have typed a stranger's address.
+            keys = {holder_id, *map(domain.ticket_key, holders.tickets_of(order, holder_id))}
+        return replace(bar, subject_id=holder_id, keys=tuple(keys))
 
     async def _end_checkouts(self, bar: Bar, orders: Iterable[Order]) -> None:
         """Close the open payment pages. A payment that is faster gives a ticket with a warning."""
@@ -154,7 +184,7 @@ class BarManagement:
         return page_from_lookahead(bars, window)
 
     async def lift(self, caller: Identity, organization_id: str, bar_id: str) -> None:
-        """Delete an entry.
+        """Delete an entry, and any other one that has turned out to be about the same person.
 
         Raises:
             NotFoundError: the organization has no such entry.
@@ -162,10 +192,14 @@ class BarManagement:
         _check_organization(caller, organization_id)
 
         async def work() -> None:
-            if not await self.bars.delete(bar_id, organization_id):
+            bar = await self.bars.get(bar_id)
+            if bar is None or bar.organization_id != organization_id:
                 raise NotFoundError("no such entry")
-            await self.lifted.add(bar_id)
-            await audit.record_team_action(self.outbox, caller, "bar.lift", bar_id)
+            others = await self.bars.list_of_person(bar, self.clock())
+            for entry_id in {bar_id, *(entry.id for entry in others)}:
+                await self.bars.delete(entry_id)
+                await self.lifted.add(entry_id)
+                await audit.record_team_action(self.outbox, caller, "bar.lift", entry_id)
 
         await self.transaction(work)
 

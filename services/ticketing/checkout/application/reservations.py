@@ -34,7 +34,6 @@ from services.ticketing.core.application.ports import (
 from services.ticketing.core.application.stock import Stock
 from services.ticketing.core.domain import buyer_limits
 from services.ticketing.core.domain.add_on_sales import with_add_ons
-from services.ticketing.core.domain.bars import barred_error
 from services.ticketing.core.domain.buyer_limits import (
     confirmation_required_error,
     too_many_unpaid_error,
@@ -276,7 +275,10 @@ class Reservations:
         if not await self.bars.covers(event, purchase.user_id, email):
             return
         # Anyone can type an address, so only its owner learns that it is barred.
-        raise _unconfirmed_error() if guest and guest.is_unconfirmed else barred_error()
+        if guest and guest.is_unconfirmed:
+            raise _unconfirmed_error()
+        is_proven = not purchase.account_email or purchase.mailbox_id is not None
+        raise await self.bars.error_for(event, purchase.user_id, is_proven=is_proven)
 
     async def _attribute(self, purchase: Purchase, event_id: str, event: Event) -> Purchase:
         ref = parse_ref(purchase.ref)

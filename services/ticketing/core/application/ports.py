@@ -442,6 +442,13 @@ class Bars(Protocol):
         """Return whether the holder of a ticket is barred from its event."""
         ...
 
+    async def error_for(self, event: Event, user_id: str, /, *, is_proven: bool) -> Exception:
+        """Return the error for a caller whom a bar covers.
+
+        An account whose address is not proven is asked to verify it, unless the bar is its own.
+        """
+        ...
+
     async def list_tickets(
         self, event_id: str, event: Event, reader_id: str, /
     ) -> Sequence[BarredTicket]:

@@ -27,7 +27,6 @@ from services.ticketing.core.application.holder_messages import Change, holder_u
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import Bars, Events, GuestIds, Orders, TicketTypes
 from services.ticketing.core.domain import answers, buyer_limits, emails, holders
-from services.ticketing.core.domain.bars import barred_error
 from services.ticketing.core.domain.check_ins import ticket_without_provisional
 from services.ticketing.core.domain.events import Event, User, is_visible
 from services.ticketing.core.domain.guest_links import GuestLink
@@ -163,7 +162,10 @@ class TransferUseCases:
         if await self.bars.covers_holder(event, order, ticket):
             # A transfer to a second address would remove the door's warning.
             is_typed = order.guest_buyer and order.guest_buyer.is_unconfirmed
-            raise _blocked_error() if is_typed and not ticket.holder_id else barred_error()
+            if is_typed and not ticket.holder_id:
+                raise _blocked_error()
+            is_proven = caller.has_verified_email or is_guest_buyer(caller.as_user())
+            raise await self.bars.error_for(event, caller.as_user(), is_proven=is_proven)
         if previous := await self.transfers.find_offered(ticket_id):
             if previous.status_at(now, event) == "offered":
                 if invitee and invitee.email != await self._invited_email(previous):
@@ -390,7 +392,10 @@ class TransferUseCases:
             raise not_transferable("the sender no longer holds the ticket")
         ticket = ticket_without_provisional(order, transfer.ticket_id, event, now)
         await self._check_transferable(order, ticket, event)
-        await self._check_bars(order, ticket, event, recipient_id, email)
+        if await self.bars.covers_holder(event, order, ticket):
+            raise _blocked_error()
+        is_proven = link is not None or mailbox_id is not None
+        await self._check_recipient(event, recipient_id, email, is_proven=is_proven)
         await self._check_buyer_limits(order, ticket, event, recipient_id, mailbox_id)
         if link is not None and link.id == transfer.id:
             await self.guest_links.keep(link.id)
@@ -408,13 +413,11 @@ class TransferUseCases:
         await self.transfers.save(accepted)
         return accepted, True
 
-    async def _check_bars(
-        self, order: Order, ticket: Ticket, event: Event, recipient_id: str, email: str
+    async def _check_recipient(
+        self, event: Event, recipient_id: str, email: str, *, is_proven: bool
     ) -> None:
-        if await self.bars.covers_holder(event, order, ticket):
-            raise _blocked_error()
         if await self.bars.covers(event, recipient_id, email):
-            raise barred_error()
+            raise await self.bars.error_for(event, recipient_id, is_proven=is_proven)
 
     async def _check_buyer_limits(
         self, order: Order, ticket: Ticket, event: Event, recipient_id: str, mailbox_id: str | None

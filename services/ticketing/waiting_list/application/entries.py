@@ -27,7 +27,6 @@ from services.ticketing.core.application.ports import (
     TicketTypes,
 )
 from services.ticketing.core.domain import buyer_limits, emails
-from services.ticketing.core.domain.bars import barred_error
 from services.ticketing.core.domain.events import Event, User, check_sales_allowed, is_visible
 from services.ticketing.core.domain.guest_links import GuestLink
 from services.ticketing.core.domain.ticket_types import MAX_TYPES, TicketType
@@ -129,18 +128,19 @@ class WaitingListUseCases:
                 language=emails.valid_language(language),
             )
         async with self._slots:
-            return await self._join(user_id, caller.email, type_id, quantity, link)
+            return await self._join(user_id, caller, type_id, quantity, link)
 
     async def _join(
-        self, user_id: str, email: str, type_id: str, quantity: int, link: GuestLink | None
+        self, user_id: str, caller: Identity, type_id: str, quantity: int, link: GuestLink | None
     ) -> OwnEntry:
         ticket_type, event = await self._get_visible(type_id, user_id)
         check_sales_allowed(ticket_type.event_id, event, self.restrictions.active)
         check_joinable(ticket_type, event, quantity, self.clock())
         if await self.users.is_deleted(user_id):
             raise NotFoundError("no such user")
-        if await self.bars.covers(event, user_id, email):
-            raise barred_error()
+        if await self.bars.covers(event, user_id, caller.email):
+            is_proven = caller.has_verified_email or not caller.email
+            raise await self.bars.error_for(event, user_id, is_proven=is_proven)
         add = partial(self._add, user_id, ticket_type, event, quantity, link)
         with self.orders.prefetching(user_id, ticket_type.event_id):
             result = await self.join_transaction(ticket_type.event_id, add)
