@@ -435,6 +435,8 @@ class Rules:
         if is_intact:
             # Three-digit currencies are rounded to ten minor units.
             rounding = 5 if listing.currency == "KWD" else 0.5
-            assert abs(quote.amount - holding.ticket["price"] * quote.percent / 100) <= rounding, (
-                holding
+            price = holding.ticket["price"] - sum(
+                item["unitPrice"] * len(item.get("redemptions", ()))
+                for item in holding.ticket.get("addOns", ())
             )
+            assert abs(quote.amount - price * quote.percent / 100) <= rounding, holding

@@ -1,6 +1,6 @@
 """The queries of the night report that no other feature has."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from datetime import UTC, date, datetime, time
 
@@ -8,6 +8,8 @@ import msgspec
 
 from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Mongo
+from services.ticketing.add_ons.domain.redemptions import conflicts
+from services.ticketing.add_ons.storage import MongoAddOnOrders
 from services.ticketing.box_office.domain.shifts import Shift
 from services.ticketing.box_office.storage import SHIFTS
 from services.ticketing.core.storage.orders import BATCH
@@ -30,11 +32,12 @@ _COUNTS: Mapping[str, Document] = {
 
 
 class MongoDeviceActivity:
-    """Counts the rows of the scan log by device."""
+    """Counts the rows of the scan log and the redemptions by device."""
 
     def __init__(self, database: Mongo) -> None:
         self._scans = database[scans.COLLECTION]
         self._devices = MongoDevices(database)
+        self._add_on_orders = MongoAddOnOrders(database)
 
     async def list_by_event(self, event_id: str) -> Sequence[DeviceRow]:
         """Return the paired devices, oldest first, and then the other sources of scans."""
@@ -48,6 +51,8 @@ class MongoDeviceActivity:
             {"$sort": {"_id": -1}},
         ]
         counts = {row.pop("_id"): row async for row in await self._scans.aggregate(stages)}
+        for device_id, redemptions in (await self._redemptions(event_id)).items():
+            counts.setdefault(device_id, {}).update(redemptions)
         rows = [
             {
                 **counts.pop(device.id, {}),
@@ -61,6 +66,18 @@ class MongoDeviceActivity:
         ]
         rows += [{**figures, "id": device_id} for device_id, figures in counts.items()]
         return msgspec.convert(rows, list[DeviceRow])
+
+    async def _redemptions(self, event_id: str) -> Mapping[str, Counter[str]]:
+        counts: defaultdict[str, Counter[str]] = defaultdict(Counter)
+        async for order in self._add_on_orders.iter_by_event(event_id):
+            for add_on in (item for ticket in order.tickets for item in ticket.add_ons):
+                for item in add_on.redemptions:
+                    counts[item.device_id]["redemptions"] += 1
+                    if item.is_undone:
+                        counts[item.undone_by or item.device_id]["redemption_undos"] += 1
+                for item, _ in conflicts(add_on):
+                    counts[item.device_id]["redemption_conflicts"] += 1
+        return counts
 
 
 class MongoDoorRevenue:

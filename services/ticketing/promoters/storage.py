@@ -222,7 +222,10 @@ def _commission() -> Document:
     add_ons = {"$sum": {"$map": {"input": "$$this.addOns", "as": "addOn", "in": add_on_price}}}
     price = {"$subtract": ["$$this.price", {"$add": [booking_fee, add_ons]}]}
     in_full = {"$min": [price, {"$add": [amount, {"$multiply": [rate, price]}]}]}
-    paid = _sum_of_tickets({"$multiply": [in_full, _share(_UNREFUNDED_PRICE, "$$this.price")]})
+    redeemed = {"$sum": "$$this.addOns.retained"}
+    kept = {"$max": [{"$subtract": [_UNREFUNDED_PRICE, redeemed]}, 0]}
+    ticket_share = _share(kept, {"$subtract": ["$$this.price", redeemed]})
+    paid = _sum_of_tickets({"$multiply": [in_full, ticket_share]})
     # Refunds of an amount and lost disputes belong to the order, and not to one of its tickets.
     order_share = _share(_revenue(), _sum_of_tickets(_UNREFUNDED_PRICE))
     free_entries = _count({"$and": [{"$eq": [price, 0]}, _IS_SOLD, "$$this.usedAt"]})

@@ -84,7 +84,7 @@ async def test_dispute_suspends_add_ons_and_erasure_keeps_their_figures(backend:
     assert await bar.figures() == (3, 2, 1, 12)
 
 
-async def test_move_keeps_redemptions_and_the_full_withdrawal(backend: Backend) -> None:
+async def test_move_keeps_redemptions_and_the_withdrawal(backend: Backend) -> None:
     bar = await Bar.open(backend)
     ticket = await bar.held_ticket(2)
     phone = await bar.phone()
@@ -94,7 +94,7 @@ async def test_move_keeps_redemptions_and_the_full_withdrawal(backend: Backend) 
 
     assert await bar.redeem(phone, ticket["code"]) == "too-early"
     quote = await bar.sale.call("GET", f"/orders/{ticket['orderId']}/return-quote", bar.buyer)
-    assert (quote["amount"]["amount"], await bar.figures()) == (27, (3, 2, 1, 12))
+    assert (quote["amount"]["amount"], await bar.figures()) == (21, (3, 2, 1, 12))
 
 
 async def test_add_ons_follow_their_event(backend: Backend) -> None:

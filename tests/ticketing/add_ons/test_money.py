@@ -7,17 +7,21 @@ from unittest.mock import Mock
 import pytest
 from msgspec.structs import replace
 
+from services.contracts.errors import ConflictError
 from services.kit.storage.documents import from_document
 from services.ticketing.accounting.domain.receipts import Line, Receipt
 from services.ticketing.add_ons import wiring
+from services.ticketing.add_ons.domain.redemptions import with_redemption
 from services.ticketing.add_ons.domain.terms import Terms
 from services.ticketing.checkout.domain import Item, Purchase
 from services.ticketing.core.application.add_on_stock import AddOnStock
 from services.ticketing.core.domain.add_on_sales import AddOnChoice
+from services.ticketing.core.domain.add_ons import Redemption
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.domain.refund_policies import Tier
 from services.ticketing.core.domain.totals import Tax
 from services.ticketing.tickets.gateways.text import type_and_add_ons
+from services.ticketing.waiting_list.domain.resales import resold
 from ticketing import money_harness
 from ticketing.money_audit import audit
 from ticketing.money_harness import CLUB, NO_FEE, Platform, as_user
@@ -102,6 +106,41 @@ async def test_partial_return_credits_each_vat_rate(platform: Platform) -> None:
     assert credit_note.taxes == (Tax(1_000, 1_000, 91), Tax(2_200, 610, 110))
     assert await taken(platform) == 0
     await audit(platform)
+
+
+async def redeem_by_name(platform: Platform, order: Order) -> Order:
+    order = await platform.order(order.id)
+    (ticket,) = order.tickets
+    redemption = Redemption(id="one", at=platform.clock(), device_id="lead", without_code=True)
+    changed = with_redemption(order, ticket, ticket.add_ons[0], redemption)
+    await platform.pod.core.transaction(lambda: platform.pod.order_writer.write(order, changed))
+    return changed
+
+
+async def test_return_keeps_the_price_and_the_vat_of_a_redeemed_unit(platform: Platform) -> None:
+    item = await offer(platform)
+    await platform.pod.core.events.set_refund_policy(EVENT, (Tier(0, 50),))
+    order = await redeem_by_name(platform, await buy(platform, item))
+
+    await platform.pod.refunds.return_tickets(
+        as_user(order.user_id), order.id, [order.tickets[0].id], 13.05
+    )
+    await platform.run_jobs()
+
+    _, credit_note = await receipts(platform)
+    assert credit_note.taxes == (Tax(1_000, 1_000, 91), Tax(2_200, 305, 55))
+    assert await taken(platform) == 1
+    await audit(platform)
+
+
+async def test_resale_never_refunds_a_redeemed_unit(platform: Platform) -> None:
+    order = await redeem_by_name(platform, await buy(platform, await offer(platform, quantity=1)))
+    ticket_id = order.tickets[0].id
+
+    with pytest.raises(ConflictError, match="unused"):
+        await platform.pod.waiting_list.resales.quote(as_user(order.user_id), ticket_id)
+    listed_earlier = resold(order, ticket_id, platform.clock(), 3_220)
+    assert (listed_earlier.refund_due, listed_earlier.tickets[0].retained) == (2_610, 610)
 
 
 async def test_price_cut_reduces_the_resale_refund_of_the_admission_only(

@@ -72,7 +72,7 @@ async def test_only_a_lead_of_the_event_redeems_without_a_code(backend: Backend)
     # The organizer cannot take away the right to a return in this way, but the holder can.
     assert await bar.redeem(await bar.phone("lead"), None, ticketId=ticket["id"]) == "accepted"
     quote_path = f"/orders/{ticket['orderId']}/return-quote"
-    assert (await bar.sale.send("GET", quote_path, bar.buyer)).is_success
+    assert (await bar.sale.call("GET", quote_path, bar.buyer))["amount"]["amount"] == 21
     assert await bar.redeem(scanner, ticket["code"]) == "accepted"
     assert error_of(await bar.sale.send("GET", quote_path, bar.buyer)) == (409, "not-refundable")
 
@@ -84,7 +84,8 @@ async def test_offline_redemptions_merge_and_the_excess_is_a_conflict(backend: B
     late, *early = (bar.redemption(code, deviceTime=now() - age * MINUTE) for age in (1, 2, 3))
 
     assert await upload(phone, late, {"id": "x"}, late) == ["stored", "invalid", "duplicate"]
-    await upload(await bar.phone(), *early)
+    other = await bar.phone()
+    await upload(other, *early)
     (conflict,) = (await bar.sale.call("GET", "add-on-sales"))["conflicts"]
     assert (conflict["id"], conflict["kind"], conflict["deviceName"]) == (
         late["id"],
@@ -95,10 +96,36 @@ async def test_offline_redemptions_merge_and_the_excess_is_a_conflict(backend: B
 
     # After a restore or a new pairing, a device uploads everything again.
     undos = [{**item, "isUndone": True} for item in early]
-    assert await upload(phone, *undos, *early, *undos) == ["stored"] * 2 + ["duplicate"] * 4
-    assert ((await bar.figures())[2], await bar.conflicts()) == (1, [])
+    assert await upload(other, *undos, *early, *undos) == ["stored"] * 2 + ["duplicate"] * 4
+    assert ((await bar.figures())[2], await bar.conflicts()) == (1, ["repeated-undo"])
     assert (await phone.post("redemptions", **early[0])).status_code == 400
     assert await bar.redeem(phone, code) == "accepted"
+
+
+async def test_only_its_own_device_or_a_lead_undoes_a_redemption_and_the_report_names_both(
+    backend: Backend,
+) -> None:
+    bar = await Bar.open(backend)
+    code = (await bar.held_ticket(2))["code"]
+    own, other, lead = await bar.phone(), await bar.phone(), await bar.phone("lead")
+    old = bar.redemption(code, deviceTime=now() - 16 * MINUTE)
+    recent = bar.redemption(code)
+    await upload(own, old, recent)
+    undo_old, undo_recent = (
+        bar.redemption(code, id=item["id"], isUndone=True) for item in (old, recent)
+    )
+
+    assert await upload(other, undo_recent) == ["invalid"]
+    assert await upload(own, undo_old, undo_recent) == ["invalid", "stored"]
+    assert await bar.conflicts() == []
+    assert await upload(lead, undo_old) == ["stored"]
+    assert await bar.conflicts() == ["repeated-undo"]
+
+    devices = (await bar.sale.call("GET", "night-report"))["devices"]
+    counts = {row["id"]: (row["redemptions"], row["redemptionUndos"]) for row in devices}
+    assert (counts[own.id], counts[lead.id]) == ((2, 1), (0, 1))
+    exported = (await bar.sale.send("GET", "night-report/csv")).text
+    assert "Bar,2,1,1" in exported.partition("Redemptions by device")[2]
 
 
 async def test_revoked_device_neither_uses_up_nor_restores_a_unit(backend: Backend) -> None:

@@ -1,6 +1,7 @@
 """Offering and buying add-ons through the API."""
 
 import asyncio
+import csv
 
 import pytest
 
@@ -31,7 +32,12 @@ async def test_organizer_manages_add_ons_and_buyers_see_those_on_sale(backend: B
     lowered = await sale.send("PUT", path, **DRINK | {"capacity": 1})
     assert error_of(lowered) == (409, "below-taken")
     assert error_of(await sale.send("DELETE", path)) == (409, "add-on-ordered")
-    await sale.call("PUT", path, name="Beer", price=9, isOnSale=False)
+    renamed = await sale.send("PUT", path, **DRINK | {"name": "Water"})
+    assert error_of(renamed) == (409, "add-on-ordered")
+    for export in ("attendees/csv", f"/organizations/{sale.club.id}/orders/csv"):
+        (row,) = csv.DictReader((await sale.send("GET", export)).text.splitlines())
+        assert (row["add-ons"], row["zone"]) == ("2 \N{MULTIPLICATION SIGN} Drink", "")
+    await sale.call("PUT", path, name="DRINK", price=9, isOnSale=False)
     await sale.call("DELETE", f"add-ons/{coat['id']}")
     assert (await sale.visit("add-ons")).json()["items"] == []
     assert error_of(await bar.checkout(1)) == (409, "add-on-unavailable")
@@ -109,6 +115,23 @@ async def test_add_ons_are_not_people_and_earn_no_discount_or_commission(backend
     assert (row["sold"], len((await sale.call("GET", "attendees"))["items"])) == (2, 2)
     (promoter,) = (await sale.call("GET", "promoters"))["items"]
     assert promoter["totals"][0]["earned"]["amount"] == 1.5
+
+
+async def test_redeemed_unit_of_a_returned_ticket_earns_no_commission(backend: Backend) -> None:
+    bar = await Bar.open(backend)
+    sale = bar.sale
+    await backend.set_refund_policy(sale.club, sale.event_id, 100)
+    await sale.call("POST", "promoters", name="Owl", ref="owl", commission={"percent": 10})
+    order, _ = await bar.buy(2, ref="owl")
+    ids = order["ticketIds"]
+    await bar.redeem(await bar.phone("lead"), None, ticketId=ids[0])
+
+    path = f"/orders/{order['id']}/return"
+    await sale.call("POST", path, bar.buyer, ticketIds=ids, expectedAmount=21)
+
+    assert await bar.figures() == (4, 1, 1, 6)
+    (promoter,) = (await sale.call("GET", "promoters"))["items"]
+    assert promoter["totals"][0]["earned"]["amount"] == 0
 
 
 async def test_guest_buyer_adds_add_ons_to_a_cart_at_the_checkout(backend: Backend) -> None:

@@ -15,6 +15,7 @@ from services.ticketing.core.domain import table_bookings
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.domain.refund_policies import Tier
 from services.ticketing.core.domain.zones import Table
+from services.ticketing.core.http.booking_cells import booking_cells
 from services.ticketing.core.storage.sales_commit import SalesCommit
 from services.ticketing.door.domain.scans import ScanReport
 from services.ticketing.door.domain.settings import to_millis
@@ -449,3 +450,9 @@ async def test_receipt_and_payment_page_have_one_line_for_the_deposit(platform: 
     [item] = _session_params(order, "")["line_items"]
     price = item["price_data"]
     assert (price["product_data"]["name"], price["unit_amount"]) == (name, 10_000)
+
+
+async def test_exports_have_the_zone_the_table_and_the_balance(platform: Platform) -> None:
+    lounge = await Lounge.open(platform)
+    order = await lounge.assign(await lounge.book(), "Booth")
+    assert booking_cells(order, order.tickets) == ("", "Lounge", "Booth", "200.00")

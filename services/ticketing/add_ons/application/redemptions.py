@@ -140,9 +140,11 @@ class Redemptions:
         if add_on is None or isinstance(found, NotFound):
             return invalid_scan(report.id, "addOnId: expected an add-on of a ticket of this event")
         if stored is not None:
-            if problem or len(add_on.redemptions) >= MAX_REDEMPTIONS:
+            device = session.device
+            may_undo = device.is_lead or redemptions.is_own_recent(stored, device.id, at)
+            if problem or not may_undo or len(add_on.redemptions) >= MAX_REDEMPTIONS:
                 return invalid_scan(report.id, "isUndone: this redemption cannot be undone")
-            await self._write(found, add_on, replace(stored, is_undone=True))
+            await self._write(found, add_on, replace(stored, is_undone=True, undone_by=device.id))
             return UploadResult(id=report.id, status="stored")
         if problem is None and (verdict := _judge(session, found, at)) != "accepted":
             problem = verdict

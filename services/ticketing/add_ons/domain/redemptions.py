@@ -1,6 +1,7 @@
 """Decides whether a ticket's add-on can be redeemed, and records redemptions on the order."""
 
 from collections.abc import Iterator
+from datetime import datetime, timedelta
 from typing import Final, Literal
 
 from msgspec.structs import replace
@@ -13,6 +14,7 @@ RedemptionVerdict = Literal[Verdict, "not-bought", "redeemed"]
 
 # Bounds the size of an order. A unit that is left can be redeemed even above this number.
 MAX_REDEMPTIONS: Final = 30
+UNDO_PERIOD: Final = timedelta(minutes=15)
 
 
 def ticket_verdict(rules: Rules, ticket: TicketState, *, generation: int, at: int) -> Verdict:
@@ -36,6 +38,11 @@ def find_redemption(add_on: TicketAddOn, redemption_id: str) -> Redemption | Non
     return next((item for item in add_on.redemptions if item.id == redemption_id), None)
 
 
+def is_own_recent(redemption: Redemption, device_id: str, at: datetime) -> bool:
+    """Return whether a device that is no lead may undo a redemption at a time."""
+    return redemption.device_id == device_id and at <= redemption.at + UNDO_PERIOD
+
+
 def with_redemption(order: Order, ticket: Ticket, add_on: TicketAddOn, stored: Redemption) -> Order:
     """Return the next version of an order, with a redemption added or replaced."""
     redemptions = {item.id: item for item in (*add_on.redemptions, stored)}
@@ -48,7 +55,11 @@ def conflicts(add_on: TicketAddOn) -> Iterator[tuple[Redemption, str]]:
     """Yield the redemptions that the server would have rejected, each with the reason.
 
     The latest ones are the duplicates, whatever the order in which the devices uploaded them.
+    One undo is a mistake. Each further one is a conflict of the device that undid it.
     """
+    undone = [item for item in add_on.redemptions if item.is_undone]
+    for item in sorted(undone, key=lambda item: (item.at, item.id))[1:]:
+        yield replace(item, device_id=item.undone_by or item.device_id), "repeated-undo"
     excess = add_on.counted_redemptions[add_on.quantity :]
     for redemption in add_on.redemptions:
         if redemption in excess:

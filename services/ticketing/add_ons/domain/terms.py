@@ -46,11 +46,15 @@ class AddOnSetup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         return AddOn(id=f"addon_{uuid.uuid4()}", event_id=event_id, created_at=now, **fields)
 
     def applied_to(self, add_on: AddOn) -> AddOn:
-        """Return an add-on with this setup. Sold units keep their name, price and VAT rate.
+        """Return an add-on with this setup. Sold units keep their price and VAT rate.
 
         Raises:
-            ConflictError: the capacity is lowered below the taken units.
+            ConflictError: the capacity is lowered below the taken units, or an add-on with such
+                units is renamed. Door devices redeem all units under the current name.
         """
+        if add_on.taken > 0 and self.key != texts.folded(add_on.name):
+            message = "name: the add-on has been ordered: take it off sale, and create a new one"
+            raise ConflictError(message, code="add-on-ordered", field="name")
         if self.capacity not in {None, add_on.capacity} and (self.capacity or 0) < add_on.taken:
             message = f"capacity: expected at least {add_on.taken}, the sold and reserved units"
             raise ConflictError(message, code="below-taken", field="capacity")

@@ -87,7 +87,10 @@ class AddOnController(Controller):
             401,
             404,
             503,
-            codes={403: ["email-not-verified"], 409: [*TERMS_CONFLICTS, "below-taken"]},
+            codes={
+                403: ["email-not-verified"],
+                409: [*TERMS_CONFLICTS, "below-taken", "add-on-ordered"],
+            },
         ),
         summary="Update an add-on",
         opt=team_permission(Permission.EDIT_EVENTS),
@@ -101,7 +104,7 @@ class AddOnController(Controller):
         caller: Caller,
         add_ons: AddOns,
     ) -> schemas.AddOnView:
-        """Replace the terms of an add-on. Ordered units keep their name, price and VAT rate."""
+        """Replace the terms of an add-on. Ordered units keep their price, and fix its name."""
         return schemas.add_on_view(await add_ons.change(caller, event_id, add_on_id, data.terms()))
 
     @delete(

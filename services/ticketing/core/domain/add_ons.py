@@ -50,6 +50,7 @@ class Redemption(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit
         without_code: whether a lead found the ticket by its attendee's name.
         problem: why the server disagreed with a device that decided offline.
         is_counted: whether it uses up a unit. A leaked code or a revoked device does not.
+        undone_by: the ID of the device that undid it.
     """
 
     id: str
@@ -59,6 +60,7 @@ class Redemption(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit
     problem: str | None = None
     is_counted: bool = True
     is_undone: bool = False
+    undone_by: str | None = None
 
 
 class TicketAddOn(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -67,6 +69,7 @@ class TicketAddOn(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omi
     Args:
         id: the ID of the `AddOn`.
         fee: the platform fee for all units, which the organizer absorbs.
+        retained: the price of the redeemed units that a return or a resale did not refund.
     """
 
     id: str
@@ -75,6 +78,7 @@ class TicketAddOn(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omi
     quantity: int
     fee: int = 0
     vat_rate: int = 0
+    retained: int = 0
     redemptions: tuple[Redemption, ...] = ()
 
     @property

@@ -1,6 +1,7 @@
 """Derives what an order contributes to its event's settlement."""
 
 from collections.abc import Iterator
+from operator import add, sub
 
 from services.ticketing.core.domain import money
 from services.ticketing.core.domain.orders import Order, PricePart, Ticket, balances
@@ -20,10 +21,19 @@ def sales_of(order: Order, revenue: int) -> Iterator[tuple[Ticket, PricePart, in
     """Split an order's revenue over its tickets, and then over each admission and add-on."""
     shares = money.allocate(revenue, [ticket.unrefunded_price for ticket in order.tickets])
     for ticket, share in zip(order.tickets, shares, strict=True):
-        parts = ticket.parts
-        amounts = money.allocate(share, [part.price for part in parts])
-        for part, amount in zip(parts, amounts, strict=True):
+        amounts = money.allocate(share, _weights(ticket))
+        for part, amount in zip(ticket.parts, amounts, strict=True):
             yield ticket, part, amount
+
+
+def _weights(ticket: Ticket) -> list[int]:
+    """Return what each part of a ticket has earned. Redeemed units outlast a return in full."""
+    prices = [part.price for part in ticket.parts]
+    kept = [0, *(add_on.retained for add_on in ticket.add_ons)]
+    if not 0 < sum(kept) <= ticket.retained:
+        return prices
+    others = money.allocate(ticket.retained - sum(kept), list(map(sub, prices, kept)))
+    return list(map(add, kept, others))
 
 
 def totals_of(order: Order) -> Totals:

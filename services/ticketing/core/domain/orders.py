@@ -185,6 +185,19 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         return any(not item.without_code for item in redemptions)
 
     @property
+    def redeemed_price(self) -> int:
+        """The price of the redeemed add-on units, which no return or resale refunds."""
+        return sum(add_on.unit_price * add_on.redeemed for add_on in self.add_ons)
+
+    def given_back(self, retained: int) -> "Ticket":
+        """Return a refunded copy that retains an amount, and the price of its redeemed units."""
+        add_ons = tuple(
+            replace(item, retained=item.unit_price * item.redeemed) for item in self.add_ons
+        )
+        retained += self.redeemed_price
+        return replace(self.revoked("REFUNDED"), retained=retained, add_ons=add_ons)
+
+    @property
     def face_value(self) -> int:
         """The organizer's price of the admission, before discount and booking fee."""
         return self.admission_price - self.booking_fee + self.discount
@@ -1005,6 +1018,7 @@ def returned(order: Order, ids: Collection[str], percent: int) -> Order:
 
     The percentage applies to each ticket's share of what is left of the payment. An earlier refund
     of an amount is therefore not paid a second time. A return ends a ticket's listing for resale.
+    Redeemed add-ons are not refunded.
     """
     unit = money.step(order.currency)
     prices = [ticket.unrefunded_price for ticket in order.tickets]
@@ -1013,9 +1027,10 @@ def returned(order: Order, ids: Collection[str], percent: int) -> Order:
     changed = order
     for ticket, share in zip(order.tickets, shares, strict=True):
         if ticket.id in ids:
-            due += money.fraction(share, percent, 100, unit=unit)
-            retained = ticket.price - money.fraction(ticket.price, percent, 100, unit=unit)
-            changed = changed.with_ticket(replace(ticket.revoked("REFUNDED"), retained=retained))
+            due += money.fraction(max(share - ticket.redeemed_price, 0), percent, 100, unit=unit)
+            price = ticket.price - ticket.redeemed_price
+            retained = price - money.fraction(price, percent, 100, unit=unit)
+            changed = changed.with_ticket(ticket.given_back(retained))
     return _with_refund_due(changed, due)
 
 

@@ -155,6 +155,8 @@ class DeviceRow(msgspec.Struct, frozen=True, kw_only=True):
     Args:
         scans: the attempts to check a ticket in or out, including the rejected ones.
         walk_ins: the people without a ticket whom the device counted in.
+        redemptions: the add-on units that it handed out, including those that were undone.
+        redemption_undos: the redemptions that it undid, whichever device made them.
         unsent_scans: the length of the device's upload queue at its last sync.
     """
 
@@ -166,6 +168,9 @@ class DeviceRow(msgspec.Struct, frozen=True, kw_only=True):
     overrides: int = 0
     conflicts: int = 0
     walk_ins: int = 0
+    redemptions: int = 0
+    redemption_undos: int = 0
+    redemption_conflicts: int = 0
     unsent_scans: int = 0
     last_seen_at: datetime | None = None
 

@@ -49,6 +49,7 @@ def sections_of(report: NightReport, language: str) -> list[Section]:
         layout.hosts(),
         layout.arrivals(),
         layout.devices(),
+        layout.redemptions(),
     )
     return [section for section in sections if section.rows]
 
@@ -227,3 +228,14 @@ class _Layout:
         ]
         columns = ("device", "scans", "rejected", "undos", "overrides", "conflicts", "last-seen")
         return self._section("devices", columns, rows)
+
+    def redemptions(self) -> Section:
+        rows = [
+            (
+                row.name or self._labels["removed-device"],
+                *(row.redemptions, row.redemption_undos, row.redemption_conflicts),
+            )
+            for row in self._report.devices
+            if row.redemptions or row.redemption_undos
+        ]
+        return self._section("redemptions", ("device", "scans", "undos", "conflicts"), rows)

@@ -154,6 +154,9 @@ class NightDeviceView(View, frozen=True, kw_only=True):
     undos: Annotated[int, about("Number of undos.")]
     overrides: Annotated[int, about("Number of rejections that a lead overrode.")]
     conflicts: Annotated[int, about("Number of scans with a conflict.")]
+    redemptions: Annotated[int, about("Number of add-on units handed out, even if undone later.")]
+    redemption_undos: Annotated[int, about("Number of redemptions that this device undid.")]
+    redemption_conflicts: Annotated[int, about("Number of redemptions and undos with a conflict.")]
     last_seen_at: Annotated[
         Timestamp | None, about("Time of the last contact. Anything later is not in the report.")
     ] = None
@@ -335,6 +338,9 @@ def _device_view(row: DeviceRow) -> NightDeviceView:
         rejected=row.rejected,
         undos=row.undos,
         overrides=row.overrides,
+        redemptions=row.redemptions,
+        redemption_undos=row.redemption_undos,
+        redemption_conflicts=row.redemption_conflicts,
         conflicts=row.conflicts,
         last_seen_at=instant_text(row.last_seen_at) if row.last_seen_at else None,
     )

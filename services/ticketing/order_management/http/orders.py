@@ -23,6 +23,7 @@ from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.domain.orders import Order, OrderDetails
 from services.ticketing.core.domain.sources import source_of
 from services.ticketing.core.domain.ticket_codes import ticket_id_in
+from services.ticketing.core.http.booking_cells import BOOKING_COLUMNS, booking_cells
 from services.ticketing.core.http.csv import (
     BYTE_ORDER_MARK,
     CSV,
@@ -57,6 +58,7 @@ COLUMNS = (
     "campaign",
     "ref",
     "answers",
+    *BOOKING_COLUMNS,
 )
 GUEST_BUYER = "(guest buyer)"
 OrganizerOrders = NamedDependency[OrganizerOrderUseCases]
@@ -246,6 +248,7 @@ async def _lines(orders: AsyncIterator[tuple[OrderDetails, ZoneInfo]]) -> AsyncI
             escape_formulas(order.campaign_id or ""),
             order.ref or "",
             answers_cell(order),
+            *booking_cells(order, order.tickets),
         )
         yield csv_line(values)
 

@@ -18,6 +18,7 @@ from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import Identity
 from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.domain.orders import Order, Ticket
+from services.ticketing.core.http.booking_cells import BOOKING_COLUMNS, booking_cells
 from services.ticketing.core.http.budgets import DOOR_READS
 from services.ticketing.core.http.csv import (
     BYTE_ORDER_MARK,
@@ -45,6 +46,7 @@ COLUMNS = (
     "checked in",
     "order",
     "time zone",
+    *BOOKING_COLUMNS,
 )
 Reports = NamedDependency[SalesUseCases]
 
@@ -138,6 +140,7 @@ async def _lines(
             time_cell(ticket.used_at, zone),
             order.number,
             zone.key,
+            *booking_cells(order, [ticket]),
         )
         yield csv_line((*values, *answer_cells(order, ticket, labels)))
 

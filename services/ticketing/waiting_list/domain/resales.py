@@ -106,7 +106,7 @@ def check_listable(
     Raises:
         ConflictError: the ticket or its sale does not allow a listing.
     """
-    is_used = has_entered(ticket) or ticket.has_used_add_on
+    is_used = has_entered(ticket) or any(add_on.redeemed for add_on in ticket.add_ons)
     if ticket.status != "ACTIVE" or is_used or order.payment.disputed:
         raise ConflictError("only a valid, unused ticket can be resold", code="not-resellable")
     if order.table is not None:
@@ -182,12 +182,15 @@ def resold(order: Order, ticket_id: str, now: datetime, refund: int | None = Non
     `refund` defaults to the ticket's share of the payment. No refund exceeds what is left of it.
     """
     share = _share(order, ticket_id)
-    refund = share if refund is None else min(refund, order.refundable)
-    ticket = replace(order.ticket(ticket_id).revoked("REFUNDED"), resold_at=now)
+    ticket = order.ticket(ticket_id)
+    # An offline device can report a redemption after the listing.
+    redeemed = ticket.redeemed_price
+    refund = share if refund is None else min(max(refund - redeemed, 0), order.refundable)
+    retained = 0
     if refund < share:
         unit = money.step(order.currency)
-        retained = money.fraction(ticket.price, share - refund, share, unit=unit)
-        ticket = replace(ticket, retained=retained)
+        retained = money.fraction(ticket.price - redeemed, share - refund, share, unit=unit)
+    ticket = replace(ticket.given_back(retained), resold_at=now)
     return orders.with_ticket_refunded(order, ticket, refund)
 
 

@@ -101,6 +101,9 @@ function confirm(): void {
               })
             }}
           </p>
+          <p v-if="returnable.some(({ addOns }) => addOns?.some(({ redeemed }) => redeemed))">
+            {{ t("returns.redeemedAddOns") }}
+          </p>
           <p class="quiet">{{ t("returns.warning") }} {{ t("returns.paymentMethod") }}</p>
         </template>
         <p v-else-if="isNotRefundable(error)">

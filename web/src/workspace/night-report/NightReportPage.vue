@@ -89,6 +89,7 @@ function describeShift(shift: NightReport["shifts"][number], timeZone: string): 
       </div>
       <ArrivalChart :arrivals="data.arrivals" :time-zone="data.timeZone" />
       <ReportTable :table="tables.deviceTable(data)" />
+      <ReportTable :table="tables.redemptionTable(data)" />
       <p class="quiet small">{{ t("nightReport.note") }}</p>
     </QueryResult>
   </WorkspaceLayout>

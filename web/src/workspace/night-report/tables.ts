@@ -182,3 +182,23 @@ export function deviceTable(report: NightReport): Table {
     })),
   };
 }
+
+export function redemptionTable(report: NightReport): Table {
+  return {
+    title: "nightReport.redemptions",
+    columns: [
+      "nightReport.device",
+      "nightReport.scans",
+      "nightReport.undos",
+      "nightReport.conflicts",
+    ],
+    rows: report.devices
+      .filter((row) => row.redemptions || row.redemptionUndos)
+      .map((row) => ({
+        name: row.name ?? t("nightReport.removedDevice"),
+        values: [row.redemptions, row.redemptionUndos, row.redemptionConflicts].map((count) =>
+          formatCount(count),
+        ),
+      })),
+  };
+}

@@ -112,7 +112,9 @@ function figures({ sold, capacity, redeemed, undone, revenue }: AddOnRow): [stri
               {{
                 conflict.kind === "duplicate"
                   ? t("addOns.duplicate")
-                  : tOr(`door.conflict.${conflict.kind}`, t("door.conflict.other"))
+                  : conflict.kind === "repeated-undo"
+                    ? t("addOns.repeatedUndo")
+                    : tOr(`door.conflict.${conflict.kind}`, t("door.conflict.other"))
               }}
             </StatusBadge>
             <p class="strong">
