@@ -75,10 +75,12 @@ async def test_bar_by_address_or_username_stops_accounts_and_guests_of_one_organ
     await account(platform, "max", "new@example.com")
     await account(platform, "second", "max.power+2@gmail.com")
 
-    for buyer in ("max", "second", "eve", "m.axpower+x@gmail.com", "e.v.e@example.com"):
+    for buyer in ("max", "eve", "m.axpower+x@gmail.com", "e.v.e@example.com"):
         with is_barred():
             await platform.check_out([sale.type_id], buyer)
         await platform.check_out([elsewhere_id], buyer)
+    with pytest.raises(ForbiddenError, match="verify your address"):
+        await platform.check_out([sale.type_id], "second")
     await platform.check_out([sale.type_id], "anna@example.com")
     assert (await sale.ticket_type()).available == 9
 

@@ -277,7 +277,7 @@ class Reservations:
         # Anyone can type an address, so only its owner learns that it is barred.
         if guest and guest.is_unconfirmed:
             raise _unconfirmed_error()
-        is_proven = not purchase.account_email or purchase.mailbox_id is not None
+        is_proven = guest is not None or purchase.mailbox_id is not None
         raise await self.bars.error_for(event, purchase.user_id, is_proven=is_proven)
 
     async def _attribute(self, purchase: Purchase, event_id: str, event: Event) -> Purchase:

@@ -139,8 +139,7 @@ class WaitingListUseCases:
         if await self.users.is_deleted(user_id):
             raise NotFoundError("no such user")
         if await self.bars.covers(event, user_id, caller.email):
-            is_proven = caller.has_verified_email or not caller.email
-            raise await self.bars.error_for(event, user_id, is_proven=is_proven)
+            raise await self.bars.error_for(event, user_id, is_proven=caller.has_verified_email)
         add = partial(self._add, user_id, ticket_type, event, quantity, link)
         with self.orders.prefetching(user_id, ticket_type.event_id):
             result = await self.join_transaction(ticket_type.event_id, add)
