@@ -46,7 +46,7 @@ function updateOrder(): void {
       const hold = currentHold(eventId);
       if (hold) await resumePayment(eventId, hold);
     })
-    .catch((error: unknown) => showToast(checkoutErrorMessage(error), "bad"));
+    .catch((error: unknown) => showToast(checkoutErrorMessage(error as Error), "bad"));
 }
 </script>
 
