@@ -46,6 +46,8 @@ export function useRememberedRef(organizerId: () => string | undefined): void {
     ([id, ref, remembered]) => {
       if (!id || !isOpen()) return;
       if (ref) refs.set(id, ref);
+      // The organizer's own email starts a new visit, even in a tab that has stayed open.
+      else if (route.query.source === "campaign") refs.delete(id);
       // An immediate navigation would stop the router from scrolling to the top of the page.
       else if (remembered) setTimeout(restore, 0, remembered);
     },

@@ -78,6 +78,12 @@ it("keeps the ref across a reload, but not after the last tab has closed", async
   expect(await open("friday", "club")).toEqual({});
 });
 
+it("forgets the ref when the buyer follows a campaign's link", async () => {
+  await open("friday", "club", { ref: "gianni" });
+  expect(await open("saturday", "club", { source: "campaign" })).toEqual({ source: "campaign" });
+  expect(await open("friday", "club")).toEqual({});
+});
+
 it("gets the ref from a tab that is still open", async () => {
   await open("friday", "club", { ref: "gianni" });
   items.clear();
