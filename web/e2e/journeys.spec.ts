@@ -100,8 +100,14 @@ test(
       await expect(member.getByRole("button", { name: price })).toBeVisible();
       await member.goBack();
     }
+    const cart = member.waitForResponse("**/carts");
     await member.getByRole("button", { name: "Cancel reservation" }).click();
     await expect(member.getByText("Payment cancelled.")).toBeVisible();
+    // The open checkout holds the selection in a cart, which only a link within the app releases.
+    expect((await cart).ok()).toBe(true);
+    const release = member.waitForResponse("**/cancellation");
+    await member.getByRole("link", { name: "Explore", exact: true }).first().click();
+    expect((await release).ok()).toBe(true);
   },
 );
 
