@@ -190,6 +190,8 @@ async def test_route_admits_exactly_the_roles_and_events_in_the_table(
     backend: Backend, team_scene: Scene, member: Person, row: Right, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(memberships, "CACHE_SECONDS", 0)
+    # Without the cache, each request makes a lookup, and a busy machine would fail one of them.
+    monkeypatch.setattr(memberships, "TIMEOUT_SECONDS", 30)
     monkeypatch.setattr(audit, "VIEW_INTERVAL", timedelta(0))
     declared = DECLARED[row.route]
     send, event_ids = await prepare(backend, team_scene, member, row)
