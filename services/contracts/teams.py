@@ -45,6 +45,7 @@ class Permission(StrEnum):
     EDIT_PROFILE = "edit-profile"
     MANAGE_TEAM = "manage-team"
     MANAGE_AUDIENCE = "manage-audience"
+    MANAGE_INTEGRATIONS = "manage-integrations"
 
 
 ROLE_PERMISSIONS: Final[Mapping[TeamRole, frozenset[Permission]]] = {
@@ -60,6 +61,7 @@ ROLE_PERMISSIONS: Final[Mapping[TeamRole, frozenset[Permission]]] = {
             Permission.CHECK_IN,
             Permission.MANAGE_DOOR,
             Permission.MANAGE_AUDIENCE,
+            Permission.MANAGE_INTEGRATIONS,
         }
     ),
     TeamRole.FINANCE: frozenset(
@@ -76,6 +78,8 @@ ROLE_PERMISSIONS: Final[Mapping[TeamRole, frozenset[Permission]]] = {
     ),
     TeamRole.SCANNER: frozenset({Permission.READ_EVENTS, Permission.CHECK_IN}),
 }
+# These permissions concern all events together, so an event limit excludes them.
+ORGANIZATION_WIDE: Final = frozenset({Permission.MANAGE_AUDIENCE, Permission.MANAGE_INTEGRATIONS})
 
 
 class Grant(msgspec.Struct, frozen=True, rename="camel"):
@@ -93,12 +97,12 @@ class Grant(msgspec.Struct, frozen=True, rename="camel"):
 
     @property
     def permissions(self) -> frozenset[Permission]:
-        """The permissions of the role. The audience belongs to all events together."""
+        """The permissions of the role that the event limit allows."""
         if self.role not in list(TeamRole):
             return frozenset()
         permissions = ROLE_PERMISSIONS[TeamRole(self.role)]
         if self.event_ids is not None:
-            return permissions - {Permission.MANAGE_AUDIENCE}
+            return permissions - ORGANIZATION_WIDE
         return permissions
 
 

@@ -249,6 +249,12 @@ export const pages: RouteRecordRaw[] = [
     meta: forOrganization,
   },
   {
+    path: "organizer/integrations/keys",
+    name: "organizerApiKeys",
+    component: () => import("@/workspace/integrations/keys/ApiKeysPage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "organizer/team",
     name: "organizerTeam",
     component: () => import("@/workspace/team/TeamPage.vue"),

@@ -36,6 +36,7 @@ PAGES: Final = frozenset(
         *("organizer/orders", "organizer/orders/:id", "organizer/attendees", "organizer/messages"),
         *("organizer/payouts", "organizer/payouts/:id", "organizer/door", "organizer/audience"),
         *("organizer/selling", "promoter", "organizer/disputes", "organizer/disputes/:id"),
+        "organizer/integrations/keys",
         *("organizer/team", "organizer/audit-log", "teams", "invitations/accept"),
         *("moderation", "moderation/decisions/:id", "reports/:id", "imprint"),
         *("security-notices/:id", "email-change/:id", "authorization"),

@@ -24,6 +24,7 @@ class TeamAccess:
 
     permissions: frozenset[Permission]
     checks_event: bool
+    allows_keys: bool
 
     def check(self, member: Identity, event_id: str | None) -> None:
         """Check that a member may call the route.
@@ -46,9 +47,9 @@ class TeamAccess:
 
 
 def team_permission(
-    permission: Permission, *more: Permission, checks_event: bool = False
+    permission: Permission, *more: Permission, checks_event: bool = False, allows_keys: bool = True
 ) -> Mapping[str, Any]:
-    """Return the route option (``opt=``) that lets team members call a route.
+    """Return the route option (``opt=``) that lets team members and API keys call a route.
 
     A member who is limited to some events is admitted only if the route's ``event_id`` path
     parameter names one of them.
@@ -58,8 +59,10 @@ def team_permission(
         more: Further permissions. The member needs all of them.
         checks_event: The use case enforces the member's event limit itself, with
             `Identity.check_event` or by filtering on `Identity.event_ids`.
+        allows_keys: Whether API keys may call the route. Pass ``False`` if it gives lasting access
+            to another person or device, because that access would outlive the key.
     """
-    return {OPTION: TeamAccess(frozenset({permission, *more}), checks_event)}
+    return {OPTION: TeamAccess(frozenset({permission, *more}), checks_event, allows_keys)}
 
 
 def requested_organization(connection: ASGIConnection[Any, Any, Any, Any]) -> str | None:

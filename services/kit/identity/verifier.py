@@ -33,7 +33,8 @@ class Identity(msgspec.Struct, frozen=True):
     """An authenticated caller, built from the claims of a verified access token.
 
     If a team member acts for an organization, `user_id` and `roles` describe the organization. The
-    account, session and email fields still describe the member.
+    account, session and email fields still describe the member. An API key acts like the member
+    who created it, with the key's permissions and without an account or a session.
 
     Args:
         subject: Keycloak account ID.
@@ -51,6 +52,7 @@ class Identity(msgspec.Struct, frozen=True):
         email: The token's ``email`` claim. It proves nothing unless `has_verified_email` is set.
         has_stepped_up: The request has a valid step-up token (docs/adr/0092-step-up.md).
         is_suspended: The account `user_id` is suspended. Only secured routes set this.
+        api_key_id: The ID of the request's API key. `actor_id` is then the key's creator.
     """
 
     subject: str
@@ -68,6 +70,7 @@ class Identity(msgspec.Struct, frozen=True):
     email: str = ""
     has_stepped_up: bool = False
     is_suspended: bool = False
+    api_key_id: str | None = None
 
     @property
     def verified_email(self) -> str | None:

@@ -34,6 +34,7 @@ export const PAGE_ACCESS: Record<string, [Permission, ("all" | "event")?]> = {
   organizerCampaigns: ["manage-audience", "all"],
   newCampaign: ["manage-audience", "all"],
   organizerCampaign: ["manage-audience", "all"],
+  organizerApiKeys: ["manage-integrations", "all"],
   organizerTeam: ["manage-team"],
   organizerAuditLog: ["manage-team"],
   organizerSettings: ["edit-events", "all"],

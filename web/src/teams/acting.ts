@@ -18,6 +18,7 @@ export type Permission =
   | "manage-payouts"
   | "edit-profile"
   | "manage-audience"
+  | "manage-integrations"
   | "manage-team";
 
 /** The membership in use. The router sets it on organizer pages and clears it on all others. */

@@ -15,6 +15,11 @@ export interface Section {
   needsPayments?: boolean;
 }
 
+/** The pages of the integrations section. */
+export const INTEGRATION_TABS: { route: string; label: Key }[] = [
+  { route: "organizerApiKeys", label: "integrations.keys" },
+];
+
 export const SECTIONS: Section[] = [
   { routes: ["dashboard"], icon: "chart", label: "workspace.dashboard" },
   {
@@ -50,6 +55,12 @@ export const SECTIONS: Section[] = [
     routes: ["organizerTeam", "organizerAuditLog"],
     icon: "people",
     label: "teams.team",
+    group: "organization",
+  },
+  {
+    routes: ["organizerApiKeys", ...INTEGRATION_TABS.map(({ route }) => route)],
+    icon: "plug",
+    label: "integrations.title",
     group: "organization",
   },
   { routes: ["organizerSettings"], icon: "settings", label: "nav.settings", group: "organization" },
