@@ -6,6 +6,8 @@ from typing import Annotated, Literal, Self, TypeVar, get_type_hints
 
 import msgspec
 
+from services.contracts.branding import Branding
+
 T = TypeVar("T", bound=msgspec.Struct)
 
 Port = Annotated[int, msgspec.Meta(ge=1, le=65535)]
@@ -42,7 +44,7 @@ class SettingsError(Exception):
 
 
 class ServerSettings(msgspec.Struct, frozen=True, kw_only=True):
-    """Settings for a service's listener, public host, logging and shutdown."""
+    """Settings for a service's listener, public host, branding, logging and shutdown."""
 
     port: Port
     host: Text
@@ -55,6 +57,7 @@ class ServerSettings(msgspec.Struct, frozen=True, kw_only=True):
     # How long to keep serving after SIGTERM, so that proxies can stop sending requests.
     linger_seconds: Annotated[float, msgspec.Meta(ge=0, le=300)] = 0.0
     drain_seconds: Annotated[float, msgspec.Meta(ge=0, le=300)] = 10.0
+    branding: Branding = Branding()
 
     def public_url(self, service: str) -> str:
         """Return a service's public URL, without a trailing slash."""
@@ -100,6 +103,8 @@ def parse_peers(peers: str) -> dict[str, str]:
 def load(settings_type: type[T], environ: Mapping[str, str]) -> T:
     """Load settings from environment variables, named after the fields in upper case.
 
+    A field whose type is a struct is read as JSON.
+
     Raises:
         SettingsError: Variables are missing or invalid. The message lists all of them.
     """
@@ -114,12 +119,18 @@ def load(settings_type: type[T], environ: Mapping[str, str]) -> T:
                 problems.append(f"{name}: missing, expected {_expected(hints[field.name])}")
             continue
         try:
-            values[field.name] = msgspec.convert(text, hints[field.name], strict=False)
-        except msgspec.ValidationError as error:
+            values[field.name] = _parse(text, hints[field.name])
+        except msgspec.DecodeError as error:
             problems.append(f"{name}: {error}")
     if problems:
         raise SettingsError("invalid settings\n  " + "\n  ".join(problems))
     return settings_type(**values)
+
+
+def _parse(text: str, hint: object) -> object:
+    if isinstance(hint, type) and issubclass(hint, msgspec.Struct):
+        return msgspec.json.decode(text, type=hint)
+    return msgspec.convert(text, hint, strict=False)
 
 
 def _expected(hint: object) -> str:
