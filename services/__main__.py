@@ -16,12 +16,13 @@ import uvloop
 
 from services import catalogue
 from services.contracts import topology
+from services.contracts.branding import activate_branding
 from services.contracts.errors import NotFoundError, RefusedError, UnavailableError
 from services.kit.messaging import dlq
 from services.kit.messaging.broker import Broker
 from services.kit.runtime import http_client, logs
 from services.kit.runtime.clock import utc_now
-from services.kit.runtime.settings import ServerSettings, SettingsError, load
+from services.kit.runtime.settings import BrandingSettings, ServerSettings, SettingsError, load
 from services.kit.sandbox import with_sandbox
 from services.kit.service import Service, run
 
@@ -348,6 +349,7 @@ def main(arguments: list[str] | None = None) -> int:
     args = _parser().parse_args(arguments)
     handler: Command = args.handler
     try:
+        activate_branding(load(BrandingSettings, os.environ).branding)
         uvloop.run(_await(handler(args)))
         sys.stdout.flush()
     except BrokenPipeError:

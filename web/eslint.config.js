@@ -24,22 +24,7 @@ export default typescript.config(
       "vue/no-bare-strings-in-template": [
         "error",
         {
-          allowlist: [
-            "·",
-            "–",
-            "—",
-            "/",
-            "+",
-            "×",
-            "%",
-            "(",
-            ")",
-            ",",
-            ".",
-            ":",
-            "★",
-            "EvenToNight",
-          ],
+          allowlist: ["·", "–", "—", "/", "+", "×", "%", "(", ")", ",", ".", ":", "★"],
         },
       ],
       "vue/no-v-html": "error",

@@ -4,9 +4,13 @@ The operator validates `spec.branding`, derives the colours, and passes the resu
 as JSON in the `BRANDING` environment variable. Without the variable, the defaults below apply.
 """
 
+import functools
+import hashlib
+import re
 from typing import Annotated
 
-from msgspec import Meta, Struct
+from anyascii import anyascii
+from msgspec import Meta, Struct, msgpack
 
 from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES
 
@@ -59,3 +63,49 @@ class Branding(Struct, frozen=True, kw_only=True):
         if self.default_language not in self.languages:
             message = "default_language: must be one of languages"
             raise ValueError(message)
+
+    @property
+    def has_own_colors(self) -> bool:
+        """Whether the installation has replaced the built-in accent colour."""
+        return self.colors != Colors()
+
+    @property
+    def ascii_name(self) -> str:
+        """The name in ASCII letters, digits and hyphens, for file names and identifiers."""
+        return "-".join(re.findall(r"[A-Za-z0-9]+", anyascii(self.name))) or "site"
+
+    @property
+    def version(self) -> str:
+        """A digest that changes with every setting, for cache keys and URLs."""
+        return _digest(self)
+
+
+@functools.lru_cache(maxsize=4)
+def _digest(branding: Branding) -> str:
+    return hashlib.sha256(msgpack.encode(branding)).hexdigest()[:12]
+
+
+_active = Branding()
+
+
+def activate_branding(branding: Branding) -> None:
+    """Set the branding of this process. Call it before any service is built (ADR 143)."""
+    global _active  # noqa: PLW0603 - a process serves one installation
+    _active = branding
+
+
+def active_branding() -> Branding:
+    """Return the branding of this process. Do not call it while a module is imported."""
+    return _active
+
+
+def first_language(accept_language: str) -> str:
+    """Return the first offered language in an Accept-Language header, or the default."""
+    requested = (language.strip()[:2].lower() for language in accept_language.split(","))
+    offered = (language for language in requested if language in _active.languages)
+    return next(offered, _active.default_language)
+
+
+def language_or_default(language: str) -> str:
+    """Return the language if the installation offers it, or else its default language."""
+    return language if language in _active.languages else _active.default_language

@@ -1,5 +1,6 @@
 """Keeps user-written text from posing as the site or from linking elsewhere (ADR 97)."""
 
+import functools
 import re
 import unicodedata
 from collections.abc import Collection, Mapping
@@ -7,6 +8,7 @@ from typing import Final
 
 from anyascii import anyascii
 
+from services.contracts.branding import active_branding
 from services.contracts.errors import InvalidError
 from services.contracts.folding import fold
 from services.contracts.roles import PLATFORM
@@ -56,7 +58,7 @@ def _any_of(words: str) -> str:
 
 _SITE: Final = re.compile("eventoni(?:ght|gth|te)")
 _FAN: Final = re.compile(f"eventonight(?:{_any_of('fan fans fanclub fanpage')})")
-# "Eleven Tonight" and "Steven Tonight" contain the site's name by accident.
+# "Eleven Tonight" and "Steven Tonight" contain the product's name by accident.
 _ENDS_IN_EVEN: Final = re.compile(r"\b(?:seven|eleven|steven)(?![a-z])")
 _STAFF_WORDS: Final = _any_of(
     "admin administrator administration moderator moderation support helpdesk security staff "
@@ -95,11 +97,41 @@ def _to_ascii(name: str) -> str:
     return "".join(part for part in map(anyascii, folded) if not part.startswith(":")).lower()
 
 
+def _name_skeleton(name: str) -> str:
+    """Return a skeleton that retains digits as letters, so that "Club 27" is not "Club 54"."""
+    return _skeleton(_to_ascii(name).translate(_DIGITS | str.maketrans("28", "zb")))
+
+
+@functools.lru_cache(maxsize=4)
+def _site_pattern(site_name: str, words: str) -> re.Pattern[str] | None:
+    skeleton = _name_skeleton(site_name)
+    return re.compile(f"(?:{words})*(?:{_any_of(skeleton)})(?:{words})*") if skeleton else None
+
+
+def _is_site_name_with(name: str, words: str) -> bool:
+    """Return whether a name consists of the installation's name and any number of `words`.
+
+    The installation's name can be a common word, so other names may contain it.
+    """
+    site_name = active_branding().name
+    pattern = _site_pattern(site_name, words)
+    skeleton = _name_skeleton(name)
+    is_short = len(skeleton) <= _MAX_STAFF_LETTERS + len(_name_skeleton(site_name))
+    return bool(pattern and is_short and pattern.fullmatch(skeleton))
+
+
+def _is_site_name(name: str) -> bool:
+    return _is_site_name_with(name, _FILLER_WORDS)
+
+
 def imitates_site(name: str) -> bool:
-    """Return whether a name contains the site's name, or consists only of words for its staff.
+    """Return whether a name contains the product's name, or poses as the site's staff.
 
     Case, spacing, punctuation, accents, invisible characters and look-alike letters are ignored.
+    The installation's name alone is no imitation, because its operator can be an organizer too.
     """
+    if _is_site_name_with(name, f"{_STAFF_WORDS}|{_FILLER_WORDS}") and not _is_site_name(name):
+        return True
     text = _ENDS_IN_EVEN.sub("x", _to_ascii(name))
     for variant in (text, text.rstrip("0123456789")):
         if _FAN.fullmatch(_skeleton(variant)):
@@ -124,8 +156,8 @@ def check_name(field: str, name: str, *, current: str = "", roles: Collection[st
     Raises:
         InvalidError: The name imitates the site or its staff (code ``reserved-name``).
     """
-    if name != current and PLATFORM not in roles and imitates_site(name):
-        message = f"{field}: must not imitate EvenToNight or its staff"
+    if name != current and PLATFORM not in roles and (imitates_site(name) or _is_site_name(name)):
+        message = f"{field}: must not imitate {active_branding().name} or its staff"
         raise InvalidError(message, code="reserved-name", field=field)
 
 

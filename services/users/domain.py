@@ -12,8 +12,9 @@ from anyascii import anyascii
 from msgspec.structs import replace
 
 from services.contracts import phishing, texts
+from services.contracts.branding import active_branding, first_language
 from services.contracts.errors import InvalidError
-from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES, first_language
+from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES
 from services.contracts.roles import MEMBER, ORGANIZATION
 
 ROLES: Final = (MEMBER, ORGANIZATION)
@@ -190,7 +191,7 @@ def registration(
         email=address,
         password=new_password("password", password),
         role=role,
-        language=chosen or DEFAULT_LANGUAGE,
+        language=chosen or active_branding().default_language,
         mail_language=chosen or first_language(accept_language),
     )
 
@@ -244,7 +245,7 @@ def supported_language(value: str) -> str:
     """
     chosen = texts.plain("language", value, MAX_LANGUAGE)
     match = _LANGUAGE.fullmatch(chosen)
-    return chosen if match and match[1] in LANGUAGES else DEFAULT_LANGUAGE
+    return chosen if match and match[1] in LANGUAGES else active_branding().default_language
 
 
 def one_time_code(value: str) -> str:

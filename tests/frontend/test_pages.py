@@ -25,7 +25,7 @@ from services.kit.runtime.health import Health
 ROOT = Path(__file__).parents[2]
 ORIGIN = "https://night.example"
 SHELL = (
-    '<!doctype html><html lang="en" data-theme="system"><head><title>EvenToNight</title></head>'
+    '<!doctype html><html lang="en" data-theme="system"><head><title></title></head>'
     "<body></body></html>"
 )
 POSTER = "http://media.night.example/events/e1/poster.jpg"

@@ -7,10 +7,13 @@
 
 // build/worker.ts replaces the next line with the build's version and file list.
 const BUILD = { version: "", files: [] };
+// services/frontend replaces the next line, so that a change of the branding installs a new worker.
+const BRANDING = { name: "", version: "", files: [] };
+const FILES = [...BUILD.files, ...BRANDING.files];
 // Any page can serve as the app shell. This one preloads the scripts that show tickets.
 const SHELL = "/tickets";
 const NETWORK_TIMEOUT_MS = 3_000;
-const CACHE = `app-${BUILD.version}`;
+const CACHE = `app-${BUILD.version}-${BRANDING.version}`;
 // The notification types that open the tickets page.
 const TICKET_TYPES = [
   "order-confirmed",
@@ -40,21 +43,23 @@ self.addEventListener("fetch", (event) => {
   const { pathname, origin } = new URL(event.request.url);
   if (origin !== location.origin || pathname.startsWith("/api/")) return;
   if (event.request.mode === "navigate") event.respondWith(servePage(event));
-  else if (BUILD.files.includes(pathname) || pathname.startsWith("/assets/"))
+  else if (FILES.includes(pathname) || pathname.startsWith("/assets/"))
     event.respondWith(serveAsset(event.request));
 });
 
 /** Caches the app shell and assets of this build, reusing assets cached by earlier builds. */
 async function precache() {
   const shell = await fetch(SHELL, { cache: "no-store" });
-  const referencedAssets = (await shell.clone().text()).matchAll(/"(\/assets\/[^"]+)"/g);
+  const html = await shell.clone().text();
+  const referencedAssets = html.matchAll(/"(\/assets\/[^"]+)"/g);
   // During a rollout, the app shell may come from a replica that runs a different build.
-  if (!shell.ok || [...referencedAssets].some(([, name]) => !BUILD.files.includes(name))) {
+  if (!shell.ok || [...referencedAssets].some(([, name]) => !FILES.includes(name))) {
     throw new Error("the app shell belongs to a different build");
   }
+  if (!html.includes(BRANDING.version)) throw new Error("the app shell has a different branding");
   const cache = await caches.open(CACHE);
   await Promise.all(
-    BUILD.files.map(async (name) => {
+    FILES.map(async (name) => {
       const cached = await caches.match(name);
       await (cached ? cache.put(name, cached) : cache.add(name));
     }),
@@ -92,7 +97,7 @@ async function servePage(event) {
 
 self.addEventListener("push", (event) => {
   const payload = event.data?.json() ?? {};
-  const shown = self.registration.showNotification("EvenToNight", {
+  const shown = self.registration.showNotification(payload.title ?? BRANDING.name, {
     body: payload.body,
     tag: payload.tag,
     icon: "/icon.svg",

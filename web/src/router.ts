@@ -7,7 +7,13 @@ import {
   type RouteRecordRaw,
 } from "vue-router";
 import { checkAdminAccess } from "@/admin/access";
-import { isLanguage, LANGUAGES, preferredLanguage, setLanguage } from "@/kit/language";
+import {
+  isLanguage,
+  LANGUAGES,
+  preferredLanguage,
+  setLanguage,
+  SUPPORTED_LANGUAGES,
+} from "@/kit/language";
 import { pagePosition } from "@/kit/pagePosition";
 import { dropCopiedSaleSource, hideSaleSource, restoreSaleSource } from "@/kit/saleSource";
 import { warmUpIntl } from "@/kit/warmUp";
@@ -16,6 +22,7 @@ import { checkOrganizerAccess, followTeamAccess } from "@/teams/navigation";
 import { restoreSession, userId } from "@/users/session";
 
 const languagePattern = Object.keys(LANGUAGES).join("|");
+const supportedPrefix = new RegExp(`^/(${Object.keys(SUPPORTED_LANGUAGES).join("|")})(?=[/?#]|$)`);
 let isBack = false;
 
 // Register this listener first, because the router's own listener may complete the navigation.
@@ -40,9 +47,11 @@ export const router: Router = createRouter({
   routes: [
     { path: `/:language(${languagePattern})`, children: [shortLink, ...pages] },
     // Add the preferred language to URLs without one, such as the URL in a ticket's QR code.
+    // It also replaces a language that is no longer offered.
     {
       path: "/:rest(.*)",
-      redirect: (to) => `/${preferredLanguage()}${to.fullPath}`.replace(/\/$/, ""),
+      redirect: (to) =>
+        `/${preferredLanguage()}${to.fullPath.replace(supportedPrefix, "")}`.replace(/\/$/, ""),
     },
   ],
   async scrollBehavior(to, from) {

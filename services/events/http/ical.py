@@ -6,10 +6,10 @@ from datetime import UTC, timedelta
 import icalendar
 from icalendar.enums import STATUS, TRANSP
 
+from services.contracts.branding import active_branding
 from services.events.application.calendars import CalendarContent, CalendarEntry
 from services.events.domain.event import Event, Location, Status
 
-PRODUCT = "EvenToNight"
 REFRESH = timedelta(hours=1)
 # Encoding an event takes about 1 ms, so yield to the event loop after this many events.
 EVENTS_PER_SLICE = 20
@@ -18,11 +18,12 @@ END = b"END:VCALENDAR\r\n"
 
 async def encode(content: CalendarContent) -> bytes:
     """Encode a calendar as an iCalendar file."""
+    branding = active_branding()
     calendar = icalendar.Calendar()
-    calendar.add("prodid", f"-//{PRODUCT}//calendar//EN")
+    calendar.add("prodid", f"-//{branding.ascii_name}//calendar//EN")
     calendar.add("version", "2.0")
     for name in ("name", "x-wr-calname"):  # Apps that predate RFC 7986 read X-WR-CALNAME.
-        calendar[name] = icalendar.vText(content.name or PRODUCT)
+        calendar[name] = icalendar.vText(content.name or branding.name)
     calendar.add("refresh-interval", REFRESH, parameters={"VALUE": "DURATION"})
     parts = [calendar.to_ical().removesuffix(END)]
     for count, entry in enumerate(content.entries, start=1):

@@ -13,6 +13,7 @@ from babel.dates import format_date, format_skeleton
 from babel.numbers import format_currency
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
+from services.contracts.branding import active_branding
 from services.contracts.languages import date_locale
 from services.frontend.domain.content import Content, Event, EventContent, distribute
 from services.frontend.domain.pages import (
@@ -20,6 +21,7 @@ from services.frontend.domain.pages import (
     Route,
     image_srcset,
     image_url,
+    logo_path,
     shortened,
 )
 
@@ -55,7 +57,7 @@ TEMPLATES: Final = Environment(
     lstrip_blocks=True,
 )
 TEMPLATES.filters.update(scoped=_scoped, image_url=image_url, image_srcset=image_srcset)
-TEMPLATES.globals.update(poster_sizes=POSTER_SIZES, distribute=distribute)
+TEMPLATES.globals.update(poster_sizes=POSTER_SIZES, distribute=distribute, logo_path=logo_path)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -74,7 +76,7 @@ class Wording:
 
     def text(self, key: str, **values: str) -> str:
         """Return a translation. Only simple placeholders are supported, and no plurals."""
-        return self.texts[key].format_map(values)
+        return self.texts[key].format_map({"site": active_branding().name, **values})
 
     def day(self, event: Event, *, long: bool = False) -> str:
         """Return an event's night-of date, such as ``Fri 23 Oct``."""
@@ -132,4 +134,6 @@ class Wording:
 def render_content(route: Route, content: Content, wording: Wording) -> str:
     """Return the HTML that a page shows until the web app has started."""
     template = TEMPLATES.get_template(TEMPLATE_BY_PAGE[route.page])
-    return template.render(route=route, content=content, wording=wording, t=wording.text)
+    return template.render(
+        route=route, content=content, wording=wording, t=wording.text, branding=active_branding()
+    )

@@ -11,6 +11,7 @@ from xml.sax.saxutils import escape
 
 import msgspec
 
+from services.contracts.branding import active_branding
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.frontend.application.content import Wording, render_content
 from services.frontend.domain.content import EventContent
@@ -168,7 +169,7 @@ class Pages:
         return Page(html, exists=head is not None)
 
     async def sitemap(self) -> bytes:
-        """Return the XML sitemap: main pages, upcoming events and organizers, in every language.
+        """Return the XML sitemap: main pages, upcoming events and organizers, per language.
 
         Raises:
             UnavailableError: the upcoming events could not be loaded.
@@ -187,7 +188,8 @@ class Pages:
 
     def _render_sitemap(self, page_paths: Sequence[str]) -> bytes:
         paths = ["", "/explore", "/about", "/help", *page_paths]
-        urls = (f"{self.origin}/{language}{path}" for path in paths for language in self.texts)
+        languages = active_branding().languages
+        urls = (f"{self.origin}/{language}{path}" for path in paths for language in languages)
         links = "".join(f"<url><loc>{escape(url)}</loc></url>" for url in urls)
         namespace = "http://www.sitemaps.org/schemas/sitemap/0.9"
         return f'<urlset xmlns="{namespace}">{links}</urlset>'.encode()

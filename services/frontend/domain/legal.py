@@ -5,7 +5,8 @@ from collections.abc import Mapping
 
 import msgspec
 
-from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES
+from services.contracts.branding import active_branding
+from services.contracts.languages import LANGUAGES
 
 _HEADING = re.compile(r"^#+ +(.*)$", re.MULTILINE)
 _BLANK_LINE = re.compile(r"\n\s*\n")
@@ -35,8 +36,8 @@ class LegalTexts(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 def choose_document(texts: Mapping[str, str], language: str) -> LegalDocument | None:
-    """Parse the text in the requested language, or else in English, or else in any language."""
-    for candidate in (language, DEFAULT_LANGUAGE, *LANGUAGES):
+    """Parse the text in the requested language, or else in the default, or else in any other."""
+    for candidate in (language, active_branding().default_language, *LANGUAGES):
         if sections := _parse_sections(texts.get(candidate, "")):
             return LegalDocument(candidate, sections)
     return None

@@ -6,19 +6,19 @@ import re
 from collections.abc import Mapping, Sequence
 from html import escape
 from typing import Any, Final
-from urllib.parse import parse_qsl, urlencode, urlsplit
+from urllib.parse import parse_qsl, quote, urlencode, urlsplit
 
 import msgspec
 
-from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES
+from services.contracts.branding import Branding, active_branding
+from services.contracts.languages import LANGUAGES
 from services.frontend.domain.content import Content
 
-SITE: Final = "EvenToNight"
 THEMES: Final = ("system", "dark", "light")
 MAX_SUMMARY: Final = 200
 # Strings in the built index.html that mark where page-specific HTML is inserted.
 ROOT = '<html lang="en" data-theme="system">'
-TITLE = f"<title>{SITE}</title>"
+TITLE = "<title></title>"
 APP: Final = '<div id="app"></div>'
 MODULE_ATTRIBUTE: Final = re.compile('type="module"|rel="modulepreload"')
 END: Final = "</body>"
@@ -194,7 +194,10 @@ class Route(msgspec.Struct, frozen=True):
             return [EXPLORE_SEARCH]
         if self.filters in PUBLIC_LISTS:
             return [f"{EXPLORE_SEARCH}&{self.filters}"]
-        return HOME_SEARCHES if self.path == "" else ()
+        if self.path != "":
+            return ()
+        city = city_filter(active_branding().default_city)
+        return [f"{search}{city}" for search in HOME_SEARCHES]
 
 
 class Scripts(msgspec.Struct, frozen=True):
@@ -224,6 +227,17 @@ def parse_route(path: str, language: str, query: str = "") -> Route:
             return Route(language, "/".join(segments), has_promotion=True)
         case _:
             return Route(language, "/".join(segments))
+
+
+def city_filter(city: str) -> str:
+    """Return the suffix that limits a search to a city, exactly as the web app encodes it."""
+    value = '"' + city.replace('"', '""') + '"' if "," in city else city
+    return "&cities=" + quote(value, safe="!'()*") if city else ""
+
+
+def logo_path(branding: Branding) -> str:
+    """Return the path of the header's logo, or an empty string for the built-in logo."""
+    return f"/assets/logo-{branding.version}.png" if branding.logo else ""
 
 
 def shortened(text: str) -> str:
@@ -306,18 +320,20 @@ def _poster_preload(url: str, sizes: str) -> Sequence[str]:
 
 
 def _meta_tags(origin: str, route: Route, head: Head, texts: Mapping[str, str]) -> Sequence[str]:
-    title = f"{head.title} · {SITE}" if head.title else SITE
+    branding = active_branding()
+    title = f"{head.title} · {branding.name}" if head.title else branding.name
     canonical_url = _link(origin, route.language, route.path)
-    preview_title = head.title or SITE
+    preview_title = head.title or branding.name
     if head.is_cancelled:
         preview_title = f"{texts['event.cancelled']} · {preview_title}"
+    logo_url = f"{origin}/icon-512.png?v={branding.version}"
     properties = {
-        "og:site_name": SITE,
+        "og:site_name": branding.name,
         "og:type": head.kind,
         "og:title": preview_title,
         "og:description": head.summary,
         "og:url": canonical_url,
-        "og:image": head.picture,
+        "og:image": head.picture or (logo_url if branding.logo else ""),
         **(WIDE_PICTURE_SIZE if head.is_picture_wide else {}),
     }
     card = "summary_large_image" if head.is_picture_wide else "summary"
@@ -332,8 +348,11 @@ def _meta_tags(origin: str, route: Route, head: Head, texts: Mapping[str, str]) 
         f'<meta name="twitter:card" content="{card}">',
         f'<link rel="canonical" href="{escape(canonical_url)}">',
         *(['<meta name="robots" content="noindex">'] if head.is_unlisted else []),
-        *(_alternate(language, _link(origin, language, route.path)) for language in LANGUAGES),
-        _alternate("x-default", _link(origin, DEFAULT_LANGUAGE, route.path)),
+        *(
+            _alternate(language, _link(origin, language, route.path))
+            for language in branding.languages
+        ),
+        _alternate("x-default", _link(origin, branding.default_language, route.path)),
         *([_json_ld(head.data)] if head.data else []),
     ]
 

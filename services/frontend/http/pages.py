@@ -13,8 +13,8 @@ from litestar import Litestar, MediaType, Response, Router, get
 from litestar.di import NamedDependency
 from litestar.params import FromPath
 
+from services.contracts.branding import active_branding, first_language
 from services.contracts.errors import NotFoundError
-from services.contracts.languages import first_language
 from services.frontend.application.pages import Files, Forwarded, Moved, Pages
 from services.frontend.domain.pages import parse_route
 from services.kit.http import app
@@ -109,9 +109,15 @@ async def read(
         return response
     if path.startswith(ASSETS) or "." in path.rpartition("/")[2]:
         raise NotFoundError("no such file")
-    languages = app.cookie(request, LANGUAGE_COOKIE) or request.headers.get("accept-language") or ""
+    saved_language = app.cookie(request, LANGUAGE_COOKIE) or ""
+    language = first_language(f"{saved_language},{request.headers.get('accept-language', '')}")
     query = request.scope["query_string"].decode("latin-1")
-    route = parse_route(path, first_language(languages), query)
+    route = parse_route(path, language, query)
+    if route.language not in active_branding().languages:
+        # Bookmarks and sent emails outlive the choice of languages.
+        return _redirect(
+            request, f"/{language}{path.removeprefix(route.language)}", HTTPStatus.FOUND
+        )
     page = await pages.page(route, app.cookie(request, THEME_COOKIE) or "")
     if isinstance(page, Moved):
         return _redirect(request, f"/{path.rpartition('/')[0]}/{page.slug}")
@@ -147,16 +153,14 @@ def policy_with_tiles(tile_origins: str) -> str:
     return POLICY.replace(directive, f"{directive} {tile_origins}") if tile_origins else POLICY
 
 
-def with_inline_scripts(policy: str, shell: str) -> str:
-    """Add the hashes of the shell's inline scripts to a Content Security Policy."""
-    scripts = re.findall(r"<script>(.*?)</script>", shell, re.DOTALL)
-    hashes = [
-        base64.b64encode(hashlib.sha256(script.encode()).digest()).decode() for script in scripts
-    ]
-    directive = "script-src 'self'"
-    return policy.replace(
-        directive, " ".join([directive, *(f"'sha256-{digest}'" for digest in hashes)])
-    )
+def with_inline_hashes(policy: str, shell: str) -> str:
+    """Add the hashes of the shell's inline scripts and styles to a Content Security Policy."""
+    for tag in ("script", "style"):
+        directive = f"{tag}-src 'self'"
+        for source in re.findall(f"<{tag}>(.*?)</{tag}>", shell, re.DOTALL):
+            digest = base64.b64encode(hashlib.sha256(source.encode()).digest()).decode()
+            policy = policy.replace(directive, f"{directive} 'sha256-{digest}'")
+    return policy
 
 
 def build_app(
@@ -167,7 +171,7 @@ def build_app(
     extra_routers: Sequence[Router] = (),
 ) -> Litestar:
     """Build the frontend's Litestar application."""
-    policy = with_inline_scripts(policy_with_tiles(tile_origins), pages.shell)
+    policy = with_inline_hashes(policy_with_tiles(tile_origins), pages.shell)
     litestar_app = Litestar(
         route_handlers=[*app.PROBES, robots, sitemap, *extra_routers, home_page, file_or_page],
         dependencies={

@@ -25,6 +25,7 @@ from litestar.router import Router
 from litestar.types import ControllerRouterHandler
 
 from services.contracts import idempotency
+from services.contracts.branding import active_branding
 from services.contracts.errors import (
     InvalidError,
     NotFoundError,
@@ -595,7 +596,7 @@ def build_app(
 def _openapi_config(service: str, summary: str) -> OpenAPIConfig:
     scheme = SecurityScheme(type="http", scheme="bearer", bearer_format="JWT")
     return OpenAPIConfig(
-        title=f"EvenToNight {service}",
+        title=f"{active_branding().name} {service}",
         version=API_VERSION,
         description=summary,
         use_handler_docstrings=True,

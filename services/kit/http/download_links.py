@@ -51,13 +51,13 @@ class Download:
     Args:
         needs_step_up: The handler needs step-up, so the app must ask for it before it gets a link.
         state: Returns a digest of what the file shows. A link ends when the digest changes.
-        file_name: Replaces the name that the handler gives the file.
+        file_name: Returns a name to replace the one that the handler gives the file.
         is_attachment: Whether the browser saves the file, and stays on the page.
     """
 
     needs_step_up: bool = False
     state: StateReader | None = None
-    file_name: str = ""
+    file_name: Callable[[], str] | None = None
     is_attachment: bool = True
 
     def __call__(self, handler: HTTPRouteHandler) -> HTTPRouteHandler:
@@ -188,7 +188,7 @@ def _link_responses(app: ASGIApp) -> ASGIApp:
 
 def _set_disposition(headers: MutableScopeHeaders, download: Download) -> None:
     if download.file_name:
-        headers["content-disposition"] = f'attachment; filename="{download.file_name}"'
+        headers["content-disposition"] = f'attachment; filename="{download.file_name()}"'
     elif download.is_attachment:
         disposition = headers["content-disposition"]
         headers["content-disposition"] = disposition.replace("inline", "attachment", 1)

@@ -5,8 +5,8 @@ from html import escape
 
 from litestar import MediaType, Response
 
+from services.contracts.branding import active_branding, first_language
 from services.contracts.errors import NotFoundError
-from services.contracts.languages import first_language
 from services.kit.http.app import AnyRequest
 
 # A page loads no external resources and may post only to this server.
@@ -26,10 +26,11 @@ def plain_page(language: str, *, text: str = "", button: str = "") -> Response[s
     """Return a page with a text, and with a button that posts to the page's own URL."""
     paragraph = f"<p>{escape(text)}</p>" if text else ""
     form = f'<form method="post"><button>{escape(button)}</button></form>' if button else ""
+    name = escape(active_branding().name)
     page = (
         f'<!doctype html><html lang="{escape(language)}"><meta charset="utf-8">'
-        '<meta name="viewport" content="width=device-width"><title>EvenToNight</title>'
-        f"<style>{STYLE}</style><body><h1>EvenToNight</h1>{paragraph}{form}</body></html>"
+        f'<meta name="viewport" content="width=device-width"><title>{name}</title>'
+        f"<style>{STYLE}</style><body><h1>{name}</h1>{paragraph}{form}</body></html>"
     )
     return Response(page, headers=HEADERS, media_type=MediaType.HTML)
 

@@ -43,7 +43,13 @@ class SettingsError(Exception):
     """Environment variables are missing or invalid. The message has one line per variable."""
 
 
-class ServerSettings(msgspec.Struct, frozen=True, kw_only=True):
+class BrandingSettings(msgspec.Struct, frozen=True, kw_only=True):
+    """The installation's branding, which every command activates."""
+
+    branding: Branding = Branding()
+
+
+class ServerSettings(BrandingSettings, frozen=True, kw_only=True):
     """Settings for a service's listener, public host, branding, logging and shutdown."""
 
     port: Port
@@ -57,7 +63,6 @@ class ServerSettings(msgspec.Struct, frozen=True, kw_only=True):
     # How long to keep serving after SIGTERM, so that proxies can stop sending requests.
     linger_seconds: Annotated[float, msgspec.Meta(ge=0, le=300)] = 0.0
     drain_seconds: Annotated[float, msgspec.Meta(ge=0, le=300)] = 10.0
-    branding: Branding = Branding()
 
     def public_url(self, service: str) -> str:
         """Return a service's public URL, without a trailing slash."""

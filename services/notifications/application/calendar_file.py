@@ -2,6 +2,7 @@
 
 from datetime import UTC, datetime
 
+from services.contracts.branding import active_branding
 from services.contracts.phishing import without_links
 from services.notifications.domain import EmailFile, Event
 
@@ -22,14 +23,14 @@ def calendar_file(event_id: str, event: Event, url: str, now: datetime) -> Email
         uid=event_id,
         sequence=event.change_email.version if event.change_email else 0,
         stamp=now,
-        summary=without_links(event.name or "EvenToNight"),
+        summary=without_links(event.name or active_branding().name),
         start=_instant(event.date),
         end=_instant(event.end_date) if event.end_date else None,
         location=without_links(place) or None,
         url=url,
     )
     calendar = icalendar.Calendar()
-    calendar.add("prodid", "-//EvenToNight//calendar//EN")
+    calendar.add("prodid", f"-//{active_branding().ascii_name}//calendar//EN")
     calendar.add("version", "2.0")
     calendar.add_component(entry)
     return EmailFile("event.ics", "text/calendar", calendar.to_ical())

@@ -15,6 +15,7 @@ from babel.numbers import format_currency
 from msgspec.structs import replace
 
 from services.contracts import nights
+from services.contracts.branding import active_branding
 from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact, is_order
 from services.contracts.languages import date_locale
 from services.contracts.moderation import NoticeEmail
@@ -84,7 +85,7 @@ class Item(msgspec.Struct, frozen=True):
 
 class _TemplateValues(dict[str, str]):
     def __missing__(self, _: str) -> str:
-        return "EvenToNight"
+        return active_branding().name
 
 
 def render_line(item: Item, language: str) -> str:
@@ -99,7 +100,7 @@ def render_line(item: Item, language: str) -> str:
     )
     fields = item.metadata.items()
     values = {key: " ".join(value.split()) for key, value in fields if isinstance(value, str)}
-    values.setdefault("eventName", event.name or "EvenToNight")
+    values.setdefault("eventName", event.name or active_branding().name)
     values["when"] = format_time(event.date, event.time_zone, language)
     if item.kind == "event-changed" or item.metadata.get("outcome") == "moved":
         values["when"] += _start_in_original_zone(event, language)
@@ -212,7 +213,7 @@ def render_digest(
     Args:
         items: at least one notification. Frequent kinds such as likes are moved to the end, so they
             are dropped first when the email exceeds 20 lines.
-        language: the recipient's language. Unsupported languages fall back to English.
+        language: the recipient's language. One that is not offered falls back to the default.
         app_url: the web app's URL, ending in a slash.
         unsubscribe_url: the link that turns off these emails.
     """
@@ -476,7 +477,7 @@ def _render_item(
         footer = [Paragraph(translate(language, "ticket.reply")), *footer]
     email = Email(
         language=language,
-        heading=_heading(item, language) or "EvenToNight",
+        heading=_heading(item, language) or active_branding().name,
         subject=_subject(item, language),
         preview=_email_line(item, language),
         blocks=blocks,
@@ -485,7 +486,9 @@ def _render_item(
     content = render(email)
     if tickets is None:
         return content
-    return replace(content, reply_to=tickets.reply_to, images=[*ticket_blocks.images(tickets)])
+    return replace(
+        content, reply_to=tickets.reply_to, images=[*content.images, *ticket_blocks.images(tickets)]
+    )
 
 
 def _heading(item: Item, language: str) -> str:

@@ -3,7 +3,7 @@
 from pathlib import Path
 from typing import Final
 
-from services.contracts.languages import language_or_default
+from services.contracts.branding import language_or_default
 from services.contracts.translations import Catalog
 from services.notifications.domain import Kind
 
@@ -11,7 +11,7 @@ TEXTS: Final = Catalog(Path(__file__).with_name("languages"))
 
 
 def supported_language(language: str) -> str:
-    """Map a language tag such as de-CH to a supported language, defaulting to English."""
+    """Map a language tag such as de-CH to an offered language, or else to the default."""
     return language_or_default(language.partition("-")[0].lower())
 
 

@@ -7,6 +7,7 @@ from typing import ClassVar
 import msgspec
 from msgspec.structs import replace
 
+from services.contracts.branding import active_branding
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.verifier import Identity
 from services.notifications.application import templates
@@ -26,6 +27,7 @@ class WebPushPayload(msgspec.Struct, frozen=True, rename="camel"):
     """The JSON payload of a web push message.
 
     `tag` is the notification's ID. The event or conversation ID selects the page to open.
+    `title` is the site's name, which a device's service worker may have cached before a change.
     """
 
     body: str
@@ -33,6 +35,7 @@ class WebPushPayload(msgspec.Struct, frozen=True, rename="camel"):
     type: str
     event_id: str | None = None
     conversation_id: str | None = None
+    title: str = msgspec.field(default_factory=lambda: active_branding().name)
 
 
 @dataclass(frozen=True, kw_only=True)

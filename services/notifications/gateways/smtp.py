@@ -48,7 +48,7 @@ class MailSettings(DatabaseSettings, frozen=True, kw_only=True):
     smtp_bulk_connections: Connections = 4
     smtp_campaign_connections: Connections = 2
     mail_sender: str = "nobody@localhost"
-    mail_sender_name: str = "EvenToNight"
+    mail_sender_name: str = ""
     campaign_emails_per_minute: Annotated[int, msgspec.Meta(ge=1, le=60_000)] = 600
     campaign_sender: str = ""
     campaign_bounce_address: str = ""
@@ -106,7 +106,7 @@ class SmtpMailer:
         return mime.encode(
             content,
             sender=self._settings.mail_sender,
-            sender_name=self._settings.mail_sender_name,
+            sender_name=self._settings.mail_sender_name or self._settings.branding.name,
             recipient=with_ascii_domain(address),
             unsubscribe_url=unsubscribe_url,
         )

@@ -16,8 +16,9 @@ from joserfc import jwt
 from joserfc.errors import JoseError
 from joserfc.jwk import RSAKey
 
+from services.contracts.branding import active_branding, language_or_default
 from services.contracts.errors import UnavailableError
-from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES, language_or_default
+from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
@@ -95,16 +96,17 @@ class GoogleWallet:
 
     def event_class(self, event_id: str, event: Event, rules: EntryRules) -> Resource:
         """Return what all passes of an event show."""
+        branding = active_branding()
         resource: Resource = {
             "id": self._id(event_id),
-            "issuerName": "EvenToNight",
+            "issuerName": branding.name,
             # Google approves the class immediately, and requires this value on every update.
             "reviewStatus": "UNDER_REVIEW",
             # A save link does not expire, so it must work for only one Google account.
             "multipleDevicesAndHoldersAllowedStatus": "ONE_USER_ALL_DEVICES",
             "hexBackgroundColor": "#171329",
             "confirmationCodeLabel": "ORDER_NUMBER",
-            "eventName": _localized(event.title or "EvenToNight"),
+            "eventName": _localized(event.title or branding.name),
             "finePrint": _localized(entry_rule(event, rules, DEFAULT_LANGUAGE))
             | {
                 "translatedValues": [
@@ -114,6 +116,9 @@ class GoogleWallet:
                 ]
             },
         }
+        if branding.logo:
+            logo_url = f"{self._app_url}/icon-512.png?v={branding.version}"
+            resource["logo"] = {"sourceUri": {"uri": logo_url}}
         # Google requires both parts of a venue.
         if venue := event.location_name or event.location_address:
             address = event.location_address or venue

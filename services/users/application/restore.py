@@ -6,8 +6,8 @@ from datetime import datetime
 from functools import partial
 from typing import Protocol
 
+from services.contracts.branding import active_branding
 from services.contracts.errors import InvalidError, UnavailableError
-from services.contracts.languages import DEFAULT_LANGUAGE
 from services.contracts.messages import UserDeleted
 from services.kit.restore_hooks import Finding, Report, Restore
 from services.kit.storage.ports import Outbox, Transaction
@@ -108,7 +108,7 @@ class AccountRecovery:
             "role": record.role,
             "username": record.username,
             "email": record.email,
-            "language": DEFAULT_LANGUAGE,
+            "language": active_branding().default_language,
         }
         await self.sign_in.recover_registration(user_id, registration)
 

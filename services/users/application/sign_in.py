@@ -9,13 +9,13 @@ from typing import Any
 
 import msgspec
 
+from services.contracts.branding import language_or_default
 from services.contracts.errors import (
     InvalidError,
     NotFoundError,
     UnauthenticatedError,
     UnavailableError,
 )
-from services.contracts.languages import language_or_default
 from services.contracts.messages import UserCreated, UserUpdated
 from services.kit.identity.verifier import Identity
 from services.kit.runtime import security_log

@@ -11,6 +11,7 @@ from typing import IO, Any, ClassVar
 
 import msgspec
 
+from services.contracts.branding import active_branding
 from services.contracts.errors import UnavailableError
 from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.kit.runtime.clock import instant_text, utc_now
@@ -25,8 +26,8 @@ CHUNK_BYTES = 256 * 1024
 
 _KEY = re.compile(r"[a-z]+/[A-Za-z0-9_-]+/[A-Za-z0-9_-][A-Za-z0-9._-]*")
 
-README = """Your EvenToNight data export
-============================
+README = """{title}
+{underline}
 
 Created on {moment} for account {user_id}.
 
@@ -168,7 +169,10 @@ class ZipArchive:
             + (" (no longer available)" if entry["missing"] else "")
             for entry in self._pictures
         ]
+        title = f"Your {active_branding().name} data export"
         return README.format(
+            title=title,
+            underline="=" * len(title),
             moment=created_at,
             user_id=user_id,
             documents="\n".join(documents),

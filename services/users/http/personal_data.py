@@ -7,6 +7,7 @@ from litestar.params import FromPath
 from litestar.response import Response, Stream
 
 from services.contracts import contact
+from services.contracts.branding import active_branding
 from services.contracts.contact import Contact
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, AnyRequest, Caller
@@ -18,7 +19,6 @@ from services.users.application.receipts import Receipts
 from services.users.http.schemas import ReceiptView, receipt_view
 
 ZIP = "application/zip"
-FILE_NAME = "eventonight-export.zip"
 PRIVATE = {"Cache-Control": "no-store"}
 ARCHIVE = {200: ResponseSpec(data_container=bytes, media_type=ZIP, generate_examples=False)}
 
@@ -56,9 +56,10 @@ class PrivacyController(Controller):
         caller.check_self(user_id)
         caller.check_step_up()
         archive = await exports.create_archive(caller, user_id)
+        file_name = f"{active_branding().ascii_name.lower()}-export.zip"
         headers = {
             **PRIVATE,
-            "Content-Disposition": f'attachment; filename="{FILE_NAME}"',
+            "Content-Disposition": f'attachment; filename="{file_name}"',
             "Content-Length": str(archive.size),
         }
         return Stream(archive.content(), headers=headers, media_type=ZIP)

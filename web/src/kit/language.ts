@@ -2,28 +2,38 @@
 import type { MessageFormatElement } from "@formatjs/icu-messageformat-parser";
 import { IntlMessageFormat } from "intl-messageformat";
 import { computed, ref, shallowRef } from "vue";
+import { branding } from "@/kit/branding";
 import { getCookie, setCookie } from "@/kit/cookies";
 
-export const LANGUAGES = {
+export const SUPPORTED_LANGUAGES = {
   en: "English",
   it: "Italiano",
   de: "Deutsch",
   es: "Español",
   fr: "Français",
 };
-export type Language = keyof typeof LANGUAGES;
+export type Language = keyof typeof SUPPORTED_LANGUAGES;
+/** The names of the languages that the installation offers, in the order of the menu. */
+export const LANGUAGES: Partial<Record<Language, string>> = Object.fromEntries(
+  (branding.languages ?? Object.keys(SUPPORTED_LANGUAGES)).map((code) => [
+    code,
+    SUPPORTED_LANGUAGES[code as Language],
+  ]),
+);
+export const hasLanguageChoice = Object.keys(LANGUAGES).length > 1;
 export type Key = keyof typeof import("@/languages/en.json");
 /** Plain strings, or syntax trees for messages with placeholders. See build/messages.ts. */
 type Messages = Record<Key, string | MessageFormatElement[]>;
 export type Values = Record<string, string | number>;
 
+const DEFAULT_LANGUAGE = branding.defaultLanguage as Language;
 const COOKIE_NAME = "language";
 const files = import.meta.glob<Messages>("../languages/*.json", { import: "default" });
 const formats = new Map<string, IntlMessageFormat>();
 const messages = shallowRef<Partial<Messages>>({});
 
 /** The language of the page. */
-export const language = ref<Language>("en");
+export const language = ref(DEFAULT_LANGUAGE);
 /** The locale for dates and numbers: the browser's variant of the language, such as `en-IE`. */
 export const locale = computed(
   () =>
@@ -47,10 +57,10 @@ export function isLanguage(text: unknown): text is Language {
   return typeof text === "string" && Object.hasOwn(LANGUAGES, text);
 }
 
-/** Returns the saved language, or the browser's first supported language, or English. */
+/** Returns the saved language, or the browser's first offered language, or the default. */
 export function preferredLanguage(): Language {
   const candidates = [getCookie(COOKIE_NAME), ...deviceLocales().map((tag) => tag.slice(0, 2))];
-  return candidates.find(isLanguage) ?? "en";
+  return candidates.find(isLanguage) ?? DEFAULT_LANGUAGE;
 }
 
 /** Loads a language's translations, switches the page to that language and saves the choice. */
@@ -75,7 +85,7 @@ export function searchKey(text: string): string {
   return text.trim().toLowerCase().normalize("NFD").replace(/\p{M}/gu, "");
 }
 
-/** Translates a key into the current language, filling placeholders from `values`. */
+/** Translates a key into the current language, filling `values` and the `{site}` name in. */
 export function t(key: Key, values?: Values): string {
   const message = messages.value[key] ?? key;
   if (typeof message === "string") return message;
@@ -84,5 +94,5 @@ export function t(key: Key, values?: Values): string {
     format = new IntlMessageFormat(message, language.value);
     formats.set(key, format);
   }
-  return format.format(values) as string;
+  return format.format({ site: branding.name, ...values }) as string;
 }

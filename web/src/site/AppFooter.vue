@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The footer, with help links and the language selector. */
 import { useRoute, useRouter } from "vue-router";
-import { language, LANGUAGES, t } from "@/kit/language";
+import { hasLanguageChoice, language, LANGUAGES, t } from "@/kit/language";
 import { useAccountChange } from "@/users/account";
 import { isShortcutListOpen } from "@/site/shortcuts";
 import { userId } from "@/users/session";
@@ -33,7 +33,7 @@ function changeLanguage(event: Event): void {
         {{ t("shortcuts.title") }}
       </button>
     </nav>
-    <label class="row small">
+    <label v-if="hasLanguageChoice" class="row small">
       {{ t("language") }}
       <select :value="language" @change="changeLanguage">
         <option v-for="(name, code) in LANGUAGES" :key="code" :value="code" :lang="code">

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The header, with the logo, main navigation and account menu. */
 import { exploreRoute } from "@/events/city";
+import { branding } from "@/kit/branding";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import UnreadBadge from "@/notifications/UnreadBadge.vue";
@@ -12,11 +13,16 @@ import SellLink from "@/users/sign-in/SellLink.vue";
 
 <template>
   <header>
-    <RouterLink :to="{ name: 'home' }" class="name" :aria-label="`EvenToNight – ${t('nav.home')}`">
-      <svg viewBox="0 0 24 24" width="26" height="26" aria-hidden="true">
+    <RouterLink
+      :to="{ name: 'home' }"
+      class="name"
+      :aria-label="`${branding.name} – ${t('nav.home')}`"
+    >
+      <img v-if="branding.logo" :src="branding.logo" alt="" width="32" height="32" />
+      <svg v-else viewBox="0 0 24 24" width="26" height="26" aria-hidden="true">
         <path d="M20 14.5A8.5 8.5 0 1 1 10.5 4a7 7 0 0 0 9.5 10.5z" />
       </svg>
-      <span>EvenToNight</span>
+      <span dir="auto">{{ branding.name }}</span>
     </RouterLink>
     <nav :aria-label="t('nav.main')">
       <RouterLink :to="exploreRoute()" class="button plain">
@@ -69,11 +75,25 @@ header {
   display: flex;
   align-items: center;
   gap: 0.5rem;
+  min-inline-size: 0;
   min-block-size: 2.75rem;
   color: var(--ink);
   font: 700 var(--step-1) / 1 var(--display);
   letter-spacing: -0.03em;
   text-decoration: none;
+}
+
+/* A long name is cut off, so that it cannot push the menus off the screen. */
+.name span {
+  overflow: clip visible;
+  min-inline-size: 0;
+  text-overflow: ellipsis;
+  white-space: nowrap;
+}
+
+.name :is(img, svg),
+header > div {
+  flex: none;
 }
 
 .name path {

@@ -2,8 +2,9 @@
 /** The help and about pages, and the installation's legal documents. */
 import { computed } from "vue";
 import { useRoute } from "vue-router";
+import { hasOwnName } from "@/kit/branding";
 import PageTitle from "@/kit/components/PageTitle.vue";
-import { t, type Key } from "@/kit/language";
+import { t, tOr, type Key } from "@/kit/language";
 import type { LegalTopic } from "@/site/legal";
 import LegalText from "@/site/LegalText.vue";
 import OperatorContact from "@/site/OperatorContact.vue";
@@ -16,7 +17,12 @@ type Topic = keyof typeof SECTIONS | LegalTopic;
 
 const route = useRoute();
 const topic = computed(() => route.params.topic as Topic);
-const text = (section: string, part: string) => t(`${topic.value}.${section}.${part}` as Key);
+
+/** Returns a section's text. Texts about the software have a variant for a site with its own name. */
+function text(section: string, part: string): string {
+  const key = `${topic.value}.${section}.${part}`;
+  return hasOwnName ? tOr(`${key}.branded`, t(key as Key)) : t(key as Key);
+}
 </script>
 
 <template>

@@ -60,7 +60,7 @@ def campaign_email(
     label = translate(locale, "campaign.unsubscribe")
     email = Email(
         language=locale,
-        brand=name,
+        organizer=name,
         heading=campaign.content.subject,
         preview=paragraphs[0][0][:150],
         blocks=blocks,

@@ -11,10 +11,14 @@ from typing import Final
 import jinja2
 import msgspec
 
-from services.notifications.domain import EmailContent
+from services.contracts.branding import Branding, active_branding
+from services.kit.logo import scaled_logo
+from services.notifications.domain import EmailContent, EmailFile
 
 # Inboxes show about 60 characters of a subject on a desktop, and fewer on a phone.
 MAX_SUBJECT: Final = 60
+# The layout shows the logo at 32 CSS pixels.
+LOGO_SIZE: Final = 64
 
 
 class Paragraph(msgspec.Struct, frozen=True):
@@ -89,14 +93,14 @@ class Email(msgspec.Struct, frozen=True, kw_only=True):
     """The content of an email. All texts are plain, and the HTML template escapes them.
 
     Args:
-        brand: the name above the email.
+        organizer: the name above the email, instead of the site's name and logo.
         subject: the subject, if it differs from the heading.
         preview: the text that inboxes show next to the subject.
         footer: the small print.
     """
 
     language: str
-    brand: str = "EvenToNight"
+    organizer: str = ""
     heading: str
     subject: str = ""
     preview: str = ""
@@ -104,16 +108,29 @@ class Email(msgspec.Struct, frozen=True, kw_only=True):
     footer: Sequence[Paragraph | Link] = ()
 
 
-def render(email: Email) -> EmailContent:
-    """Return an email's subject, its plain text, and its HTML with inlined styles."""
+def render(email: Email, branding: Branding | None = None) -> EmailContent:
+    """Return an email's subject, its plain text, its HTML with inlined styles, and the logo.
+
+    Args:
+        email: the content.
+        branding: replaces the branding of this process.
+    """
     import css_inline  # noqa: PLC0415 - only a process that sends emails loads the library
 
+    branding = branding or active_branding()
+    # The logo is attached, because mail clients block remote images.
+    images = []
+    if branding.logo and not email.organizer:
+        images.append(EmailFile("logo", "image/png", scaled_logo(branding.logo, LOGO_SIZE)))
     templates = _templates()
-    html = templates.get_template("email.html").render(email=email)
+    html = templates.get_template("email.html").render(
+        email=email, site=branding.name, colors=branding.colors, has_logo=bool(images)
+    )
     return EmailContent(
         subject=shorten(email.subject or email.heading, MAX_SUBJECT),
         text=templates.get_template("email.txt").render(email=email).strip() + "\n",
         html=css_inline.inline(html, link_tags="remove", minify_css=True),
+        images=images,
     )
 
 

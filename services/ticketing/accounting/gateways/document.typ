@@ -1,7 +1,7 @@
 // Renders a receipt, credit note or statement. The input is an `AccountingDocument` as JSON.
 #import "/core/gateways/text.typ": fitted, with-fonts
 #let data = json(bytes(sys.inputs.data))
-#set document(title: data.title, author: "EvenToNight")
+#set document(title: data.title, author: sys.inputs.author)
 #show: with-fonts.with(data.language)
 #set text(size: 10pt)
 #set page(

@@ -12,7 +12,8 @@ from babel import Locale
 from babel.dates import format_date
 from babel.numbers import format_currency, format_percent
 
-from services.contracts.languages import date_locale, language_or_default
+from services.contracts.branding import language_or_default
+from services.contracts.languages import date_locale
 from services.contracts.translations import Catalog
 from services.ticketing.accounting.domain.receipts import Line, Receipt
 from services.ticketing.accounting.domain.sellers import SellerDetails

@@ -8,6 +8,8 @@ from typing import Any, Final
 
 import typst
 
+from services.contracts.branding import active_branding
+
 # Templates import each other by paths that start here.
 ROOT = Path(__file__).parents[2]
 # `make web` builds the fonts with web/build/ticket-fonts.js.
@@ -48,7 +50,8 @@ class Typesetter:
             self._compilers[template] = typst.Compiler(
                 str(template), root=str(ROOT), font_paths=self._fonts
             )
-        document = _compile(self._compilers[template], data, images or {})
+        inputs = {"author": active_branding().name, **(images or {})}
+        document = _compile(self._compilers[template], data, inputs)
         if page_count > MAX_CACHED_PAGES:
             _evict()
         return document
@@ -68,14 +71,14 @@ def load_fonts() -> typst.Fonts:
     )
 
 
-def _compile(compiler: typst.Compiler, data: str, images: Mapping[str, str]) -> bytes:
+def _compile(compiler: typst.Compiler, data: str, inputs: Mapping[str, str]) -> bytes:
     # PDF/UA forbids missing glyphs, so retry without emoji and then without rare characters.
     for text in _text_variants(data):
         with suppress(typst.TypstError):
             return _bytes(
-                compiler.compile(sys_inputs={"data": text, **images}, pdf_standards="ua-1")
+                compiler.compile(sys_inputs={"data": text, **inputs}, pdf_standards="ua-1")
             )
-    return _bytes(compiler.compile(sys_inputs={"data": data, **images}))
+    return _bytes(compiler.compile(sys_inputs={"data": data, **inputs}))
 
 
 def _text_variants(text: str) -> Iterator[str]:

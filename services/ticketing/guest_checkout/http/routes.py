@@ -6,6 +6,7 @@ from litestar.params import FromPath, FromQuery, JSONBody
 from msgspec import to_builtins
 
 from services.contracts import guest_buyers as contract
+from services.contracts.branding import active_branding
 from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import (
@@ -209,7 +210,10 @@ class GuestDataController(Controller):
     security = BEARER
     opt = OPEN_TO_GUESTS
 
-    @Download(state=_read_link_generation, file_name="eventonight-export.json")
+    @Download(
+        state=_read_link_generation,
+        file_name=lambda: f"{active_branding().ascii_name.lower()}-export.json",
+    )
     @get(
         "/",
         responses=documented(401, 403, 503),

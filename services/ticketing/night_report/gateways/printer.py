@@ -9,7 +9,8 @@ import msgspec
 from babel.dates import format_date, format_datetime
 from babel.numbers import format_currency, format_decimal
 
-from services.contracts.languages import date_locale, language_or_default
+from services.contracts.branding import language_or_default
+from services.contracts.languages import date_locale
 from services.ticketing.core.domain.events import start_time, venue_zone
 from services.ticketing.core.domain.money import major
 from services.ticketing.core.gateways.pdf_printer import PdfPrinter

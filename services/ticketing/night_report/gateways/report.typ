@@ -1,7 +1,7 @@
 // Renders a night report. `printer.py` builds the input.
 #import "/core/gateways/text.typ": fitted, with-fonts
 #let data = json(bytes(sys.inputs.data))
-#set document(title: data.title, author: "EvenToNight")
+#set document(title: data.title, author: sys.inputs.author)
 #show: with-fonts.with(data.language)
 #set text(size: 8.5pt)
 #set page(paper: "a4", margin: 15mm, numbering: "1 / 1")

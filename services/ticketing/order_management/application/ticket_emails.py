@@ -9,8 +9,8 @@ from typing import Final
 from babel.numbers import format_currency
 from msgspec.structs import replace
 
+from services.contracts.branding import language_or_default
 from services.contracts.errors import NotFoundError
-from services.contracts.languages import language_or_default
 from services.contracts.orders import EmailedTicket, EmailedTickets
 from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now

@@ -4,8 +4,8 @@ from contextlib import suppress
 from urllib.parse import parse_qsl, urlencode, urlsplit
 
 from services.contracts import texts
+from services.contracts.branding import language_or_default
 from services.contracts.errors import InvalidError
-from services.contracts.languages import language_or_default
 from services.kit.http.cursors import Cursors
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.payments.domain import Origin

@@ -14,10 +14,11 @@ from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding, load_pem_private_key, pkcs7
 from cryptography.x509.oid import NameOID
-from PIL import Image, ImageDraw
+from PIL import Image, ImageColor, ImageDraw
 
+from services.contracts.branding import active_branding, language_or_default
 from services.contracts.errors import UnavailableError
-from services.contracts.languages import language_or_default
+from services.kit.logo import scaled_logo
 from services.kit.runtime.metrics import Gauge
 from services.kit.runtime.settings import SettingsError
 from services.ticketing.core.domain import add_ons
@@ -40,9 +41,10 @@ SUBJECT_FIELDS: Final = {
     "teamIdentifier": NameOID.ORGANIZATIONAL_UNIT_NAME,
 }
 BACKGROUND = (23, 19, 41)
-AMBER = (255, 180, 84)
+BUILT_IN_ACCENT = "#ffb454"
 # Icon sizes in pixels, for standard and high-density screens.
 ICONS: Final = {"icon.png": 29, "icon@2x.png": 58, "icon@3x.png": 87}
+LOGOS: Final = {"logo.png": 50, "logo@2x.png": 100, "logo@3x.png": 150}
 DETACHED: Final = (pkcs7.PKCS7Options.DetachedSignature, pkcs7.PKCS7Options.Binary)
 
 CERTIFICATE_EXPIRY = Gauge(
@@ -137,6 +139,7 @@ def _name(certificate: x509.Certificate, oid: x509.ObjectIdentifier) -> str:
 
 def _pass_data(printable: PrintableTicket, language: str, *, simulated: bool) -> dict[str, Any]:
     labels = LABELS[language]
+    branding = active_branding()
     ticket = printable.ticket
     start = start_time(printable.event)
     facts = order_facts(printable, language)
@@ -148,10 +151,11 @@ def _pass_data(printable: PrintableTicket, language: str, *, simulated: bool) ->
     return {
         "formatVersion": 1,
         "serialNumber": ticket.id,
-        "organizationName": "EvenToNight",
+        "organizationName": branding.name,
+        **({"logoText": branding.name} if branding.logo else {}),
         "description": f"{title(printable)} - {labels['ticket']}",
         "backgroundColor": f"rgb{BACKGROUND}",
-        "labelColor": f"rgb{AMBER}",
+        "labelColor": f"rgb{ImageColor.getrgb(_accent())}",
         "foregroundColor": "rgb(255, 255, 255)",
         **({"relevantDate": f"{start:%Y-%m-%dT%H:%M:%SZ}"} if start else {}),
         "barcodes": [
@@ -186,14 +190,21 @@ def _fields(*fields: tuple[str, str, str]) -> list[dict[str, str]]:
     ]
 
 
+def _accent() -> str:
+    branding = active_branding()
+    return branding.colors.on_dark if branding.has_own_colors else BUILT_IN_ACCENT
+
+
 def _icons() -> dict[str, bytes]:
     """Return the app icon as PNG files in the sizes that a wallet pass requires."""
+    if logo := active_branding().logo:
+        return {name: scaled_logo(logo, size) for name, size in (ICONS | LOGOS).items()}
     return {name: _icon(size) for name, size in ICONS.items()}
 
 
 def _icon(size: int) -> bytes:
     image = Image.new("RGB", (size, size), BACKGROUND)
-    ImageDraw.Draw(image).ellipse([size // 4, size // 4, 3 * size // 4, 3 * size // 4], AMBER)
+    ImageDraw.Draw(image).ellipse([size // 4, size // 4, 3 * size // 4, 3 * size // 4], _accent())
     buffer = io.BytesIO()
     image.save(buffer, "PNG")
     return buffer.getvalue()

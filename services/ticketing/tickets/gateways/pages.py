@@ -9,8 +9,9 @@ from typing import Any
 
 from PIL import Image
 
-from services.contracts.languages import language_or_default
+from services.contracts.branding import active_branding, language_or_default
 from services.contracts.phishing import without_links
+from services.kit.logo import scaled_logo
 from services.ticketing.core.gateways.typesetter import Typesetter
 from services.ticketing.tickets.domain import PrintableTicket
 from services.ticketing.tickets.gateways import qr_codes
@@ -29,6 +30,8 @@ from services.ticketing.tickets.gateways.text import (
 TEMPLATE = Path(__file__).with_name("ticket.typ")
 # A small file can decode to a very large image.
 MAX_FLYER_PIXELS = 2_000_000
+LOGO_SIZE = 128
+BUILT_IN_ACCENT = "#ffc933"
 
 
 def render(
@@ -48,7 +51,11 @@ def render(
     language = language_or_default(language)
     labels = LABELS[language]
     has_notice = is_simulated or any(map(was_simulated, tickets))
+    branding = active_branding()
+    logo = branding.logo and scaled_logo(branding.logo, LOGO_SIZE)
     data = {
+        "site": branding.name,
+        "accent": branding.colors.on_dark if branding.has_own_colors else BUILT_IN_ACCENT,
         "title": f"{without_links(title(tickets[0]))} - {labels['ticket']}",
         "language": language,
         "note": labels["simulated"] if has_notice else "",
@@ -58,22 +65,22 @@ def render(
     return typesetter.compile(
         TEMPLATE,
         json.dumps(data, ensure_ascii=False),
-        images={"flyer": _flyer_svg(flyer) if flyer else ""},
+        images={"flyer": _as_svg(flyer) if flyer else "", "logo": _as_svg(logo) if logo else ""},
         page_count=len(tickets),
     )
 
 
-def _flyer_svg(flyer: bytes) -> str:
-    """Wrap a flyer in SVG, because Typst's inputs are text. Return "" for an unusable image."""
+def _as_svg(picture: bytes) -> str:
+    """Wrap a picture in SVG, because Typst's inputs are text. Return "" for an unusable image."""
     try:
-        with Image.open(io.BytesIO(flyer), formats=["JPEG", "PNG"]) as image:
+        with Image.open(io.BytesIO(picture), formats=["JPEG", "PNG"]) as image:
             if image.width * image.height > MAX_FLYER_PIXELS:
                 return ""
             # Typst fails on a damaged PNG, but it embeds a JPEG without decoding it.
             if image.format == "PNG":
                 image.load()
             size = f'width="{image.width}" height="{image.height}"'
-            url = f"data:{image.get_format_mimetype()};base64,{base64.b64encode(flyer).decode()}"
+            url = f"data:{image.get_format_mimetype()};base64,{base64.b64encode(picture).decode()}"
     except OSError:
         return ""
     return f'<svg xmlns="http://www.w3.org/2000/svg" {size}><image {size} href="{url}"/></svg>'

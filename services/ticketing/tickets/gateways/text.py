@@ -9,6 +9,7 @@ from zoneinfo import ZoneInfo
 from babel.dates import format_date
 from babel.numbers import format_currency
 
+from services.contracts.branding import active_branding
 from services.contracts.languages import date_locale
 from services.contracts.translations import Catalog
 from services.ticketing.core.domain import add_ons, table_bookings
@@ -63,7 +64,7 @@ def entry_terms(printable: PrintableTicket, language: str) -> str:
 
 def title(printable: PrintableTicket) -> str:
     """Return the event's current title, falling back to its title at the time of purchase."""
-    return printable.event.title or printable.order.checkout.title or "EvenToNight"
+    return printable.event.title or printable.order.checkout.title or active_branding().name
 
 
 def price(printable: PrintableTicket, language: str) -> str:

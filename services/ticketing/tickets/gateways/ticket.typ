@@ -1,7 +1,7 @@
 // Renders one page per ticket. The input is JSON with texts already in the buyer's language.
 #import "/core/gateways/text.typ": fitted, with-fonts
 #let data = json(bytes(sys.inputs.data))
-#set document(title: data.title, author: "EvenToNight")
+#set document(title: data.title, author: sys.inputs.author)
 #show: with-fonts.with(data.language)
 #set page(
   paper: "a4",
@@ -11,7 +11,6 @@
 // Uses a smaller font for long texts, so that each ticket fits on one page.
 #let sized(value, size) = text(size: if value.clusters().len() > 60 { calc.max(0.6 * size, 9pt) } else { size }, fitted(value))
 #let night = rgb("#171329")
-#let amber = rgb("#ffc933")
 #let muted(value) = text(size: 9pt, fill: rgb("#5b5670"), value)
 #let fact(name, value, size) = stack(spacing: 2.4mm, muted(name), sized(value, size))
 #set par(spacing: 0pt, leading: 0.55em)
@@ -50,7 +49,11 @@
   if index > 0 { pagebreak() }
   block(width: 100%, stroke: 0.8pt + night, radius: 4mm, {
     block(width: 100%, fill: night, radius: (top: 4mm), inset: (x: 8mm, y: 5.5mm), {
-      text(size: 13pt, weight: "bold", fill: amber, "EvenToNight")
+      if sys.inputs.logo != "" {
+        box(height: 9pt, pdf.artifact(move(dy: 4.5pt - 4mm, box(height: 8mm, image(bytes(sys.inputs.logo), format: "svg", height: 8mm)))))
+        h(3mm)
+      }
+      text(size: 13pt, weight: "bold", fill: rgb(data.accent), data.site)
       h(1fr)
       text(size: 10pt, fill: white, ticket.position)
     })

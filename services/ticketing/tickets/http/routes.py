@@ -6,6 +6,7 @@ from litestar import Controller, Response, get
 from litestar.di import NamedDependency
 from litestar.params import FromPath
 
+from services.contracts.branding import active_branding
 from services.contracts.orders import TICKETS_PDF_PATH
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import (
@@ -54,7 +55,9 @@ async def _read_state(connection: AnyConnection, caller: Identity) -> str:
     return await tickets.digest(held)
 
 
-TICKETS_PDF = Download(state=_read_state, file_name="EvenToNight-tickets.pdf")
+TICKETS_PDF = Download(
+    state=_read_state, file_name=lambda: f"{active_branding().ascii_name}-tickets.pdf"
+)
 
 
 class OrderTicketsController(Controller):

@@ -4,8 +4,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from services.contracts import texts
+from services.contracts.branding import first_language
 from services.contracts.errors import ForbiddenError, NotFoundError
-from services.contracts.languages import first_language
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Transaction
 from services.users.application.mail_recipients import Contacts

@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from typing import get_args
 
+from services.contracts.branding import first_language
 from services.contracts.errors import ForbiddenError, NotFoundError
-from services.contracts.languages import first_language
 from services.contracts.moderation import NoticeEmail
 from services.users.application.mail_recipients import Contacts
 from services.users.application.moderation.appeals import Appeals

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Final, get_args
 
-from services.contracts.languages import first_language
+from services.contracts.branding import first_language
 from services.contracts.messages import NoticeCreated
 from services.contracts.moderation import NoticeEmail
 from services.contracts.roles import ADMIN

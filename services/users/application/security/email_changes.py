@@ -8,8 +8,8 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from services.contracts.branding import first_language
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
-from services.contracts.languages import first_language
 from services.contracts.messages import NoticeCreated
 from services.contracts.moderation import NoticeEmail
 from services.kit.identity.verifier import Identity

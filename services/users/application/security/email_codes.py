@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Final
 
+from services.contracts.branding import first_language
 from services.contracts.errors import InvalidError
-from services.contracts.languages import first_language
 from services.contracts.messages import NoticeCreated
 from services.contracts.moderation import NoticeEmail
 from services.contracts.roles import ORGANIZATION

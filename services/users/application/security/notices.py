@@ -8,8 +8,8 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
+from services.contracts.branding import first_language
 from services.contracts.errors import ConflictError, NotFoundError
-from services.contracts.languages import first_language
 from services.contracts.messages import (
     DELETED_USER_ID,
     ActionAudited,

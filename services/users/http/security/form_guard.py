@@ -7,8 +7,8 @@ from urllib.parse import parse_qs, parse_qsl, urlsplit
 from litestar import MediaType, Response, get
 from litestar.di import NamedDependency
 
+from services.contracts.branding import active_branding, first_language
 from services.contracts.errors import InvalidError, TooManyRequestsError
-from services.contracts.languages import first_language
 from services.kit.http.app import AnyRequest
 from services.kit.http.client_address import ClientAddress
 from services.users.application.security.credential_changes import CredentialChanges
@@ -22,7 +22,7 @@ MAX_FIELDS = 20
 PAGE = (
     '<!doctype html><html lang="{language}"><meta charset="utf-8">'
     '<meta name="viewport" content="width=device-width"><meta name="color-scheme" '
-    'content="light dark"><title>EvenToNight</title><p>{text}</p></html>'
+    'content="light dark"><title>{site}</title><p>{text}</p></html>'
 )
 
 
@@ -84,7 +84,7 @@ def _page(request: AnyRequest, status: HTTPStatus, key: str, seconds: int = 0) -
     language = first_language(request.headers.get("accept-language", ""))
     text = html.escape(TEXTS.translate(language, key, seconds=seconds))
     return Response(
-        PAGE.format(language=language, text=text),
+        PAGE.format(language=language, site=html.escape(active_branding().name), text=text),
         status_code=status,
         media_type=MediaType.HTML,
         headers={"Retry-After": str(seconds)} if seconds else {},

@@ -2,7 +2,7 @@
 /** Language and theme settings, which apply immediately and are saved to the account. */
 import { useRoute, useRouter } from "vue-router";
 import FormField from "@/kit/components/FormField.vue";
-import { language, LANGUAGES, t } from "@/kit/language";
+import { hasLanguageChoice, language, LANGUAGES, t } from "@/kit/language";
 import { theme, THEMES } from "@/kit/theme";
 import { showSaveError } from "@/moderation/errors";
 import { useAccountChange, type Change } from "@/users/account";
@@ -29,7 +29,12 @@ function saveTheme(): void {
 
 <template>
   <div class="stack">
-    <FormField v-slot="{ bind }" :label="t('language')" :hint="t('users.languageHint')">
+    <FormField
+      v-if="hasLanguageChoice"
+      v-slot="{ bind }"
+      :label="t('language')"
+      :hint="t('users.languageHint')"
+    >
       <select v-bind="bind" :value="language" @change="changeLanguage">
         <option v-for="(name, code) in LANGUAGES" :key="code" :value="code" :lang="code">
           {{ name }}

@@ -4,7 +4,7 @@ import { useMutation } from "@pinia/colada";
 import { reactive, watchEffect } from "vue";
 import FormField from "@/kit/components/FormField.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
-import { LANGUAGES, t } from "@/kit/language";
+import { hasLanguageChoice, LANGUAGES, t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import { typeName } from "@/ticketing/offers";
 import { useTicketTypes } from "@/ticketing/queries";
@@ -84,7 +84,7 @@ const { mutate, error, isLoading } = useMutation({
         <FormField v-slot="{ bind }" :label="t('guests.quantity')">
           <input v-model="draft.quantity" v-bind="bind" type="number" min="1" max="10" required />
         </FormField>
-        <FormField v-slot="{ bind }" :label="t('language')">
+        <FormField v-if="hasLanguageChoice" v-slot="{ bind }" :label="t('language')">
           <select v-model="draft.language" v-bind="bind">
             <option v-for="(name, code) in LANGUAGES" :key="code" :value="code" :lang="code">
               {{ name }}
