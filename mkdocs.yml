@@ -68,6 +68,7 @@ nav:
           - guides/add-ons.md
           - guides/audience.md
           - guides/send-a-campaign.md
+          - guides/widget.md
           - guides/sales-by-source.md
           - guides/run-the-door.md
           - guides/import.md
@@ -164,6 +165,7 @@ nav:
           - lifecycle/tickets.md
           - lifecycle/transfers.md
           - lifecycle/waiting-list.md
+          - lifecycle/widget.md
       - API:
           - Overview: api/README.md
           # docs/site/hooks.py renders these pages from the JSON documents.

@@ -8,6 +8,7 @@ import vue from "@vitejs/plugin-vue";
 import { defineConfig } from "vitest/config";
 import type { Plugin } from "vite";
 import { messages } from "./build/messages.ts";
+import { widget } from "./build/widget.ts";
 import { worker } from "./build/worker.ts";
 
 const GATEWAY = process.env.GATEWAY ?? "http://localhost:8080";
@@ -111,6 +112,7 @@ export default defineConfig({
     messages(LANGUAGES),
     texts(),
     scripts(),
+    widget(),
     worker(OUT),
     precompressed(),
   ],
@@ -148,6 +150,7 @@ export default defineConfig({
       "/api": { target: GATEWAY, ws: true },
       "/tonight.json": GATEWAY,
       "/legal.json": GATEWAY,
+      "/widget": GATEWAY,
     },
   },
   // Inline intl-messageformat so that Vite removes its parser, as in the production build.

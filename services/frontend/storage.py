@@ -16,9 +16,11 @@ from services.contracts.errors import UnavailableError
 from services.contracts.languages import LANGUAGES
 from services.frontend.application.branding import (
     MANIFEST,
+    WIDGET,
     WORKER,
     branded_manifest,
     branded_shell,
+    branded_widget,
     branded_worker,
     logo_files,
 )
@@ -65,7 +67,8 @@ class BuiltApp:
         }
         for name, content in logo_files(branding).items():
             self._files[name] = _file(Path(name), content, {})
-        for name, apply_branding in ((MANIFEST, branded_manifest), (WORKER, branded_worker)):
+        branded = {MANIFEST: branded_manifest, WORKER: branded_worker, WIDGET: branded_widget}
+        for name, apply_branding in branded.items():
             if built := self._files.get(name):
                 content = apply_branding(built.content, branding)
                 self._files[name] = _file(Path(name), content, {"gzip": gzip.compress(content)})

@@ -18,7 +18,7 @@ from services.seed.sellers import PaymentSettings
 # This member buys only where listed in `regulars`, which keeps her ticket list short.
 SHOWCASE_MEMBER = "alice95"
 TICKETS_PER_ORDER = (2, 1, 4, 3, 5)
-SOURCES = ("feed", "feed", "search", "search", "follow", None, None)
+SOURCES = ("feed", "feed", "search", "search", "follow", "widget", None)
 LAST_TYPE_EVERY = 4
 NOT_CHECKED_IN_EVERY = 3
 PHASE_NAMES = ("Early bird", "Second release", "Third release")

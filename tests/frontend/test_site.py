@@ -22,6 +22,11 @@ async def test_main_host_serves_web_app_and_api(product: Client) -> None:
         assert (await browser.get(script)).headers["content-type"].startswith("text/javascript")
         assert (await browser.get("/assets/gone.js")).status_code == 404
         assert (await browser.get("/api/events/tags")).json()
+        # Other websites load the widget as a module, which needs CORS.
+        widget = await browser.get("/widget/v1.js", headers={"Origin": "https://club.example"})
+        assert widget.headers["access-control-allow-origin"] == "*"
+        assert "access-control-allow-credentials" not in widget.headers
+        assert widget.text.startswith("const WIDGET_BRANDING=")
 
 
 @pytest.mark.journey

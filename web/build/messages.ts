@@ -5,6 +5,11 @@ import type { Plugin } from "vite";
 
 const PARSER = "@formatjs/icu-messageformat-parser";
 
+/** Returns the syntax tree of a message that has placeholders, and any other message unchanged. */
+export function compileMessage(text: string) {
+  return text.includes("{") ? parse(text, { ignoreTag: true }) : text;
+}
+
 /**
  * Replaces each translation that has placeholders with its syntax tree.
  *
@@ -22,7 +27,7 @@ export function messages(folder: string): Plugin {
       if (!id.startsWith(folder)) return undefined;
       const entries = Object.entries<string>(JSON.parse(code)).map(([key, text]) => [
         key,
-        text.includes("{") ? parse(text, { ignoreTag: true }) : text,
+        compileMessage(text),
       ]);
       return { code: JSON.stringify(Object.fromEntries(entries)), map: null };
     },

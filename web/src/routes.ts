@@ -255,6 +255,12 @@ export const pages: RouteRecordRaw[] = [
     meta: forOrganization,
   },
   {
+    path: "organizer/integrations/widget",
+    name: "organizerWidget",
+    component: () => import("@/workspace/integrations/widget/WidgetPage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "organizer/team",
     name: "organizerTeam",
     component: () => import("@/workspace/team/TeamPage.vue"),

@@ -12,6 +12,7 @@ from services.kit.logo import scaled_logo
 
 MANIFEST: Final = "app.webmanifest"
 WORKER: Final = "sw.js"
+WIDGET: Final = "widget/v1.js"
 # The line of web/public/sw.js that receives the branding.
 WORKER_PLACEHOLDER: Final = 'const BRANDING = { name: "", version: "", files: [] };'
 PNG_ICON_SIZES: Final = (180, 192, 512)
@@ -61,6 +62,23 @@ def branded_worker(script: bytes, branding: Branding) -> bytes:
     files = [logo_path(branding)] if branding.logo else []
     settings = json.dumps({"name": branding.name, "version": branding.version, "files": files})
     return script.replace(WORKER_PLACEHOLDER.encode(), f"const BRANDING = {settings};".encode())
+
+
+def branded_widget(script: bytes, branding: Branding) -> bytes:
+    """Return the widget's script with the settings that web/src/widget/site.ts reads."""
+    colors = branding.colors
+    settings = {
+        "languages": branding.languages,
+        "defaultLanguage": branding.default_language,
+        "colors": {
+            "--fill": colors.fill,
+            "--fill-hover": colors.fill_hover,
+            "--on-fill": colors.on_fill,
+            "--on-light": colors.on_light,
+            "--on-dark": colors.on_dark,
+        },
+    }
+    return f"const WIDGET_BRANDING={json.dumps(settings)};".encode() + script
 
 
 def logo_files(branding: Branding) -> dict[str, bytes]:

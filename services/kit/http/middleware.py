@@ -34,7 +34,7 @@ CORS_HEADERS: list[tuple[bytes, bytes]] = [
     ),
     (
         b"access-control-expose-headers",
-        b"X-Request-Id, ETag, Retry-After, Content-Length, Content-Range, Location",
+        b"X-Request-Id, ETag, Retry-After, Content-Length, Content-Range, Location, Date",
     ),
     (b"access-control-max-age", b"600"),
 ]

@@ -34,7 +34,7 @@ LABELS = {
     "routing_key": "message type: at most 100",
     "service": "service name: 8",
     "currency": "ISO 4217 currency code",
-    "source": "feed, search, follow, campaign, promoter, direct",
+    "source": "feed, search, follow, campaign, widget, promoter, direct",
     "state": "tickets: free, held, allotted, sold; payouts: failed, unknown; cases: open, appealed",
     "status": "HTTP status code: at most 20",
     "version": "EvenToNight version: 1",

@@ -23,6 +23,8 @@ from ticketing.reports.test_summaries import paid, save_like_old_release, store
     ("source", "campaign_id", "has_promoter", "expected"),
     [
         ("feed", None, False, ("feed", None)),
+        ("widget", None, False, ("widget", None)),
+        ("widget", None, True, ("promoter", None)),
         ("follow", "c1", False, ("follow", None)),
         ("campaign", "c1", False, ("campaign", "c1")),
         ("campaign", "c1", True, ("promoter", None)),
@@ -47,13 +49,13 @@ async def test_sources_add_up_with_orders_of_other_releases(database: Mongo) -> 
         reports,
         from_feed,
         paid(2, "From release 0.2.0"),
-        replace(paid(3, "From a later release"), source="widget"),
+        replace(paid(3, "From a later release"), source="voucher"),
         replace(paid(4, "Tomorrow"), source="feed", created_at=NOW + timedelta(days=1)),
     )
     await save_like_old_release(reports, with_updates(from_feed, Payment(refunded=500)))
 
     overview = MongoSalesOverview(database, reports.summaries)
-    others = [("unknown", 1, 1_000), ("widget", 1, 1_000)]
+    others = [("unknown", 1, 1_000), ("voucher", 1, 1_000)]
     for _ in ("before the summary", "after the summary"):
         *_totals, of_event = await reports.sales.report("event", UTC_ZONE)
         _days, of_day = await overview.by_day("club", NOW.date(), NOW.date())

@@ -84,6 +84,7 @@ export const PAGES: Record<Role, string[]> = {
     "organizer/team",
     "organizer/audit-log",
     "organizer/settings",
+    "organizer/integrations/widget",
     "chat",
     "notifications",
     "settings",

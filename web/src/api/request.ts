@@ -1,6 +1,6 @@
 /** Low-level helpers that send API requests and unwrap their responses. */
 import { ApiError, toApiError } from "@/api/errors";
-import { syncClock } from "@/kit/clock";
+import { syncClockWith } from "@/kit/clock";
 
 const TIMEOUT_MS = 20_000;
 
@@ -16,8 +16,7 @@ export async function sendRequest(request: Request, token = ""): Promise<Respons
   try {
     const sentAt = Date.now();
     const response = await fetch(timedRequest);
-    const mayBeCached = response.headers.get("Cache-Control")?.includes("max-age");
-    if (!mayBeCached) syncClock(response.headers.get("Date"), sentAt);
+    syncClockWith(response, sentAt);
     return response;
   } catch (error) {
     if (request.signal.aborted) throw error;

@@ -3,7 +3,8 @@
 import { computed } from "vue";
 import EventPoster from "@/events/EventPoster.vue";
 import { priceLabel } from "@/events/priceLabel";
-import { formatVenue, useGenres, type Event } from "@/events/queries";
+import { useGenres, type Event } from "@/events/queries";
+import { formatVenue } from "@/events/venueLabel";
 import { eventRoute } from "@/events/routes";
 import { tagName } from "@/events/tags";
 import LikeButton from "@/interactions/LikeButton.vue";

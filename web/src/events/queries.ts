@@ -86,8 +86,3 @@ export function useCities() {
   });
   return computed(() => data.value ?? []);
 }
-
-/** Formats an event's venue as `name, city`. */
-export function formatVenue({ location }: Event): string {
-  return [location?.name, location?.city].filter(Boolean).join(", ");
-}

@@ -4,9 +4,9 @@ import { interactions } from "@/api/client";
 import type { Event } from "@/events/queries";
 
 /** Reports one view of an event. The server ignores repeats and organizers. */
-export function usePageView(event: () => Event): void {
+export function usePageView(event: () => Event | undefined): void {
   watch(
-    () => event().status !== "DRAFT" && event().eventId,
+    () => event()?.status !== "DRAFT" && event()?.eventId,
     (eventId) => {
       if (!eventId) return;
       const params = { path: { event_id: eventId } };

@@ -27,3 +27,8 @@ export function syncClock(date: string | null, sentAt: number): void {
   if (Number.isNaN(serverTime) || isPlausible(offset.value)) return;
   offset.value = isPlausible(0) ? 0 : serverTime - Date.now();
 }
+
+/** Corrects the clock by a response, unless the response may come from a cache. */
+export function syncClockWith({ headers }: Response, sentAt: number): void {
+  if (!headers.get("Cache-Control")?.includes("max-age")) syncClock(headers.get("Date"), sentAt);
+}

@@ -6,7 +6,7 @@
  */
 import type { LocationQuery } from "vue-router";
 
-const LINK_SOURCES = ["feed", "search", "follow", "campaign"] as const;
+const LINK_SOURCES = ["feed", "search", "follow", "campaign", "widget"] as const;
 /** The sources that only the site's own pages link to. */
 const PAGE_SOURCES: unknown[] = ["feed", "search"];
 

@@ -76,7 +76,7 @@ function priceAt(type: TicketType, time: number, phasesAhead = 0): number {
 }
 
 /** Returns the times at which a sale starts, ends or changes price, in epoch milliseconds. */
-function changeTimes({ saleStart, saleEnd, phases }: TicketType): number[] {
+export function changeTimes({ saleStart, saleEnd, phases }: TicketType): number[] {
   const times = [saleStart, saleEnd, ...phases.map(phaseEnd)];
   return times.flatMap((time) => (time ? parseUtc(time).getTime() : []));
 }

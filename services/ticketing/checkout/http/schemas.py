@@ -136,8 +136,8 @@ class PurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True
     source: Annotated[
         str | None,
         about(
-            "The `source` of that link: `feed`, `search`, `follow` or `campaign`. Any other value "
-            "counts as a direct sale. A promoter's `ref` takes precedence.",
+            "The `source` of that link: `feed`, `search`, `follow`, `campaign` or `widget`. "
+            "Any other value counts as a direct sale. A promoter's `ref` takes precedence.",
             "search",
         ),
     ] = None

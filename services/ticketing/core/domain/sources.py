@@ -15,7 +15,7 @@ DIRECT: Final = "direct"
 # Release 0.2.0 stored no source.
 UNKNOWN: Final = "unknown"
 # The sources that a link can claim. The server determines the others.
-LINK_SOURCES: Final = frozenset({"feed", "search", "follow", CAMPAIGN})
+LINK_SOURCES: Final = frozenset({"feed", "search", "follow", "widget", CAMPAIGN})
 _CAMPAIGN_ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
 
 

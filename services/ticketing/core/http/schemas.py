@@ -64,8 +64,8 @@ Generation = Annotated[
 Source = Annotated[
     str,
     about(
-        "What led to the sale: `feed`, `search`, `follow`, `campaign`, `promoter`, `direct`, "
-        "`guest-list`, `door`, `imported`, or `unknown` for older orders. "
+        "What led to the sale: `feed`, `search`, `follow`, `campaign`, `widget`, `promoter`, "
+        "`direct`, `guest-list`, `door`, `imported`, or `unknown` for older orders. "
         "Later releases can add values."
     ),
 ]

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The date and venue of an event. */
 import { computed } from "vue";
-import { formatVenue, type Event } from "@/events/queries";
+import type { Event } from "@/events/queries";
+import { formatVenue } from "@/events/venueLabel";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The page of a hidden event for its buyers, who receive only the name, date and venue. */
-import { formatVenue, type Event } from "@/events/queries";
+import type { Event } from "@/events/queries";
+import { formatVenue } from "@/events/venueLabel";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";

@@ -2,7 +2,7 @@
 /** The dates of a series. The permanent URL goes on to the next night, if there is one. */
 import { computed, watchEffect } from "vue";
 import { useRoute, useRouter } from "vue-router";
-import { formatVenue } from "@/events/queries";
+import { formatVenue } from "@/events/venueLabel";
 import { priceLabel } from "@/events/priceLabel";
 import { eventRoute } from "@/events/routes";
 import { usePublicSeries } from "@/events/series/queries";

@@ -1,7 +1,9 @@
 /** Queries and mutations for series and scheduled publication. */
 import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
+import { computed, watchEffect } from "vue";
 import { body, events } from "@/api/client";
 import { ApiError } from "@/api/errors";
+import { uniqueItems } from "@/api/pagination";
 import type { components } from "@/api/types/events";
 import { t, tOr } from "@/kit/language";
 import { rateLimitMessage } from "@/kit/rateLimit";
@@ -29,6 +31,15 @@ export function useOwnSeries() {
     enabled: () => canForAllEvents("read-events"),
     staleTime: 0,
   });
+}
+
+/** Loads every page of the organization's series, for a menu. */
+export function useAllOwnSeries() {
+  const { data, hasNextPage, isLoading, error, loadNextPage } = useOwnSeries();
+  watchEffect(() => {
+    if (hasNextPage.value && !isLoading.value && !error.value) void loadNextPage();
+  });
+  return computed(() => uniqueItems(data.value, ({ seriesId }) => seriesId));
 }
 
 /** The published nights of a series. */

@@ -4,6 +4,7 @@ import { computed, defineAsyncComponent, ref } from "vue";
 import { useRoute } from "vue-router";
 import { useEvent } from "@/events/queries";
 import { eventRoute } from "@/events/routes";
+import { usePageView } from "@/interactions/pageViews";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
@@ -16,6 +17,7 @@ import OwnTickets from "@/ticketing/buying/OwnTickets.vue";
 import PromoCodeField from "@/ticketing/buying/PromoCodeField.vue";
 import { usePromotion } from "@/ticketing/buying/promotion";
 import { heldItems } from "@/ticketing/buying/purchase";
+import { useLinkedSelection } from "@/ticketing/buying/selection";
 import { useBuyerTicketTypes } from "@/ticketing/buying/ticketTypes";
 import UnpaidOrder from "@/ticketing/buying/UnpaidOrder.vue";
 import { permittedTypes } from "@/ticketing/offers";
@@ -30,7 +32,10 @@ const id = String(route.params.id);
 const eventQuery = useEvent(() => id);
 const { query, promo, publicTypes, types, refetch } = useBuyerTicketTypes(() => id);
 useRememberedRef(() => eventQuery.data.value?.creatorId);
+useLinkedSelection(id);
 const promotion = usePromotion();
+// The conversion rate divides orders by views, and the widget's buyers skip the event page.
+usePageView(() => (promotion.value.source === "widget" ? eventQuery.data.value : undefined));
 const { data: terms } = useSaleTerms(() => id);
 const offered = computed(() => {
   // A buyer can still pay for tickets that were reserved before paid sales stopped.

@@ -1,6 +1,8 @@
 /** The tickets selected on the event page or in the checkout, which survive a reload and a sign-in. */
 import { computed, ref, watch, type Ref } from "vue";
+import { useRoute, useRouter } from "vue-router";
 import { tabStorage } from "@/kit/storage";
+import { parseSelection } from "@/ticketing/buying/linkedSelection";
 import {
   loadPurchase,
   saveSelection,
@@ -43,6 +45,16 @@ export function useSelection(eventId: string, defaultItems: Item[]): Ref<Item[]>
     save();
   });
   return items;
+}
+
+/** Moves a link's selection from the URL into storage, so that a reload preserves later changes. */
+export function useLinkedSelection(eventId: string): void {
+  const route = useRoute();
+  const { tickets, ...query } = route.query;
+  if (tickets === undefined) return;
+  const items = parseSelection(String(tickets));
+  if (items.length) tabStorage.setItem(visitorSelectionKey(eventId), JSON.stringify(items));
+  void useRouter().replace({ query });
 }
 
 /** Returns the event page's selection. It is stored for the checkout only once it is changed. */

@@ -13,13 +13,8 @@ import CheckoutForm from "@/ticketing/buying/CheckoutForm.vue";
 import type { PromoCodeState } from "@/ticketing/buying/promoCode";
 import { currentHold } from "@/ticketing/buying/purchase";
 import { partyOf, partySizes, partyType } from "@/ticketing/tables/party";
-import {
-  extraGuests,
-  formatCutOff,
-  tablePrice,
-  useZones,
-  type Rate,
-} from "@/ticketing/tables/zones";
+import { extraGuests, tablePrice } from "@/ticketing/tables/prices";
+import { formatCutOff, useZones, type Rate } from "@/ticketing/tables/zones";
 
 const { event, promo } = defineProps<{ event: Event; promo: PromoCodeState }>();
 

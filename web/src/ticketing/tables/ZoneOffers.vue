@@ -2,24 +2,17 @@
 /** An event's table zones, each with a link to its checkout. */
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { formatMoney } from "@/kit/money";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
 import { usePromotion } from "@/ticketing/buying/promotion";
 import { heldItems } from "@/ticketing/buying/purchase";
 import { partySizes } from "@/ticketing/tables/party";
-import { partyRange, tablePrice, useZones, type Zone } from "@/ticketing/tables/zones";
+import { describeZone } from "@/ticketing/tables/prices";
+import { useZones } from "@/ticketing/tables/zones";
 
 const { eventId, canBook } = defineProps<{ eventId: string; canBook: boolean }>();
 
 const zones = useZones(() => eventId);
 const promotion = usePromotion();
-
-function describe(zone: Zone): string {
-  const range = partyRange(zone);
-  const lowest = Math.min(...zone.rates.map((rate) => tablePrice(rate, range.min)));
-  const price = lowest && t("ticketing.from", { price: formatMoney(lowest, zone.currency) });
-  return [t("tables.partyRange", range), price].filter(Boolean).join(" · ");
-}
 </script>
 
 <template>
@@ -30,7 +23,7 @@ function describe(zone: Zone): string {
         <li v-for="zone in data" :key="zone.id" class="row apart">
           <div class="details">
             <p class="strong">{{ zone.name }}</p>
-            <p class="quiet small">{{ describe(zone) }}</p>
+            <p class="quiet small">{{ describeZone(zone) }}</p>
           </div>
           <p v-if="!partySizes(zone, heldItems(eventId)).length" class="quiet strong">
             {{ t("tables.unavailable") }}

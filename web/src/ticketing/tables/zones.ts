@@ -1,4 +1,4 @@
-/** An event's table zones, their prices and their no-show cut-off. */
+/** An event's table zones and their no-show cut-off. */
 import { useQuery } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
@@ -20,23 +20,6 @@ export function useZones(eventId: () => string) {
     },
     enabled: () => eventId() !== "",
   });
-}
-
-export function extraGuests({ includedGuests }: Rate, partySize: number): number {
-  return Math.max(partySize - includedGuests, 0);
-}
-
-/** Returns the price of a table for a party, including the deposit. */
-export function tablePrice(rate: Rate, partySize: number): number {
-  return rate.price + extraGuests(rate, partySize) * rate.extraGuestPrice;
-}
-
-/** Returns the smallest and the largest party of a zone's tables. */
-export function partyRange({ tables }: Zone): { min: number; max: number } {
-  return {
-    min: Math.min(...tables.map(({ minParty }) => minParty)),
-    max: Math.max(...tables.map(({ maxParty }) => maxParty)),
-  };
 }
 
 /** Formats the time on the venue's clock at some minutes after the start, such as `Sat 01:00`. */

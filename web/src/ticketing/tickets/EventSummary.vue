@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** An event's whole flyer beside its date and venue. The slot holds the heading. */
-import { formatVenue, type Event } from "@/events/queries";
+import type { Event } from "@/events/queries";
+import { formatVenue } from "@/events/venueLabel";
 import { t } from "@/kit/language";
 import { imageSrcset, imageUrl } from "@/kit/pictures";
 import { formatDay, formatTimeRange } from "@/kit/time";

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** Shows a ticket's QR code in full screen for scanning at the entrance. */
 import { computed, watch } from "vue";
-import { formatVenue, type Event } from "@/events/queries";
+import type { Event } from "@/events/queries";
+import { formatVenue } from "@/events/venueLabel";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";

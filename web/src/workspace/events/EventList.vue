@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** A list of the organization's events with their figures. Co-hosted events have no figures. */
 import EventPoster from "@/events/EventPoster.vue";
-import { formatVenue, type Event } from "@/events/queries";
+import type { Event } from "@/events/queries";
+import { formatVenue } from "@/events/venueLabel";
 import { publicationText } from "@/events/series/publication";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";

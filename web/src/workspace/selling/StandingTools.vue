@@ -1,8 +1,7 @@
 <script setup lang="ts">
 /** The promo codes and promoters of all events (`?for=all`), or of a series (`?for=ID`). */
-import { computed, watchEffect } from "vue";
-import { uniqueItems } from "@/api/pagination";
-import { useOwnSeries } from "@/events/series/queries";
+import { computed } from "vue";
+import { useAllOwnSeries } from "@/events/series/queries";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { organizerId } from "@/teams/acting";
@@ -17,12 +16,7 @@ const scope = computed(() => ({
   organizationId: organizerId.value,
   seriesId: target.value === ALL_EVENTS ? undefined : target.value,
 }));
-const seriesList = useOwnSeries();
-const series = computed(() => uniqueItems(seriesList.data.value, ({ seriesId }) => seriesId));
-watchEffect(() => {
-  const { hasNextPage, isLoading, error } = seriesList;
-  if (hasNextPage.value && !isLoading.value && !error.value) void seriesList.loadNextPage();
-});
+const series = useAllOwnSeries();
 const requestedTab = useQueryParameter("tab");
 const tabs = computed(() => allowedTabs().filter((name) => ["codes", "promoters"].includes(name)));
 const tab = computed(() => tabs.value.find((name) => name === requestedTab.value) ?? tabs.value[0]);

@@ -4,7 +4,7 @@ import { computed, ref } from "vue";
 import { uniqueItems } from "@/api/pagination";
 import DuplicateDialog from "@/events/editor/actions/DuplicateDialog.vue";
 import { usePreviousEvents } from "@/events/editor/queries";
-import { formatVenue } from "@/events/queries";
+import { formatVenue } from "@/events/venueLabel";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
