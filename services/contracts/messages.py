@@ -1065,11 +1065,13 @@ class ActionAudited(Message, frozen=True, kw_only=True, rename="camel"):
     ``actorId`` is absent for an automatic action and for a visitor without an account.
     ``targetLabel`` is what orders show for the target, such as a promo code, never a person's name.
     ``eventId`` is the event of a co-host, a door device or an override.
+    ``apiKeyId`` is the key that acted. ``actorId`` is then the key's creator.
     """
 
     routing_key: ClassVar[str] = "audit.action.recorded"
 
     actor_id: str | None = None
+    api_key_id: str | None = None
     organization_id: str | None = None
     owner_id: str | None = None
     action: str

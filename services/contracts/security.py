@@ -26,6 +26,7 @@ class NoticeKind(StrEnum):
     TEAM_ROLE_GRANTED = "team-role-granted"
     OWNER_REMOVED = "owner-removed"
     TEAM_POLICY_RELAXED = "team-policy-relaxed"
+    API_KEY_CREATED = "api-key-created"
     EMAIL_CHANGED = "email-changed"
     UNVERIFIED_EMAIL_CHANGED = "unverified-email-changed"
     EMAIL_CHANGE_UNDONE = "email-change-undone"

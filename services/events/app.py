@@ -440,6 +440,7 @@ def build(settings: Settings) -> Service:
         context.consumers(messaging.subscriptions, message_use_cases),
         export=user_data.export,
         memberships=memberships,
+        api_keys=context.api_keys(settings.users_url),
         dependencies=RouteDependencies(
             events=event_use_cases,
             administration=administration,

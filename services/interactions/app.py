@@ -168,6 +168,7 @@ def build(settings: Settings) -> Service:
         context.consumers(messaging.subscriptions, handler_dependencies),
         export=use_cases.user_data.export,
         memberships=context.memberships(settings.users_url),
+        api_keys=context.api_keys(settings.users_url),
         dependencies=RouteDependencies(
             attendance=use_cases.attendance,
             likes=use_cases.likes,

@@ -28,7 +28,7 @@ async def record_team_action(
     owner_id: str | None = None,
     event_id: str | None = None,
 ) -> None:
-    """Record a change or export by an organization's own account or by a member of its team.
+    """Record a change or export by an organization's own account, team member or API key.
 
     Do nothing for a personal account, which has no audit log.
 
@@ -46,6 +46,7 @@ async def record_team_action(
     if ORGANIZATION in caller.roles:
         entry = ActionAudited(
             actor_id=caller.acting_user(),
+            api_key_id=caller.api_key_id,
             organization_id=caller.user_id,
             owner_id=None if owner_id == caller.user_id else owner_id,
             action=action,
@@ -135,7 +136,7 @@ class ReadAudit:
 
         Screens poll and page through lists, so an entry per request would bury the other entries.
         """
-        key = (caller.user_id, caller.actor_id, action, target_id)
+        key = (caller.user_id, caller.actor_id, caller.api_key_id, action, target_id)
         now = self.clock()
         recorded_at = self._recent_views.get(key)
         if recorded_at is not None and now - recorded_at < VIEW_INTERVAL:

@@ -13,6 +13,7 @@ from services.kit.context import EMPTY, Context
 from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure, PersonalData
 from services.kit.http.app import Api
 from services.kit.http.personal_data import ExportSource
+from services.kit.identity.api_keys import HttpKeySource, KeySource
 from services.kit.identity.client_settings import ClientSettings
 from services.kit.identity.memberships import HttpMemberships, Memberships
 from services.kit.identity.service_tokens import ServiceTokens
@@ -99,6 +100,10 @@ class DatabaseContext(Context):
         """Create the client that looks up team memberships in the users service."""
         return HttpMemberships(users_url, self.tokens, self.client)
 
+    def api_keys(self, users_url: str) -> KeySource:
+        """Create the client that looks up API keys in the users service."""
+        return HttpKeySource(users_url, self.tokens, self.client)
+
     def erasure(self, data: PersonalData) -> Erasure:
         """Create the job that erases deleted users' data, and register its recovery handler."""
         erasure = Erasure(
@@ -156,6 +161,7 @@ class DatabaseContext(Context):
         cached: Mapping[str, InvalidationRule] = EMPTY,
         restore_hooks: RestoreHooks = NO_HOOKS,
         memberships: Memberships | None = None,
+        api_keys: KeySource | None = None,
     ) -> Service:
         """Assemble the runnable service, including the outbox relay and the intent sweeper.
 
@@ -166,7 +172,7 @@ class DatabaseContext(Context):
         - `recovery_handlers`: by intent kind, functions that complete or undo interrupted work.
         - `cached`: the collections that invalidate the response cache, each with its rule.
         - `restore_hooks`: the service's steps in the recovery after a restore.
-        - `memberships`: the source of team memberships, if any route is open to teams.
+        - `memberships`, `api_keys`: their sources, if any route is open to teams.
         """
         if sockets is not None:
             checks = {**checks, "redis": sockets.check}
@@ -179,6 +185,7 @@ class DatabaseContext(Context):
         self.state.update(
             response_cache=self.cache,
             memberships=memberships,
+            api_keys=api_keys,
             outbox=self.outbox,
             transaction=self.database.transaction,
             restrictions=self.restrictions,

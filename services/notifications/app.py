@@ -478,6 +478,7 @@ def build(settings: Settings) -> Service:
             before_messages=sequences.skip_lost_numbers, reapply_revocations=campaigns.after_restore
         ),
         memberships=memberships,
+        api_keys=context.api_keys(settings.users_url),
         sockets=sockets,
         indexes=INDEXES,
     )

@@ -13,6 +13,7 @@ from typing import Any
 import httpx
 
 from services.seed import (
+    api_keys,
     artists,
     artwork,
     attendees,
@@ -114,6 +115,7 @@ class Seed:
         _print_progress(f"{reviews} reviews")
         if new_accounts:
             await audience.import_subscribers(self._api, self._sessions[SHOWCASE_ORGANIZATION])
+            await api_keys.create_key(self._api, self._sessions[SHOWCASE_ORGANIZATION])
         await self._seed_moderation()
         await campaigns.write_draft(self._api, self._sessions[SHOWCASE_ORGANIZATION])
 

@@ -101,6 +101,7 @@ def build(settings: Settings) -> Service:
         context.consumers(messaging.subscriptions, consumer_use_cases),
         export=user_data.export,
         memberships=memberships,
+        api_keys=context.api_keys(settings.users_url),
         dependencies=merged.dependencies,
         indexes=merged.indexes_by_collection,
         prepare=merged.prepare,

@@ -14,6 +14,8 @@ from services.kit.service import Service
 from services.kit.storage.shared_key import SharedKey
 from services.users import messaging
 from services.users.application.account_deletion import AccountDeletion, ProfileDeletion
+from services.users.application.api_keys.revoker import KeyRevoker
+from services.users.application.api_keys.use_cases import ApiKeyUseCases
 from services.users.application.audit_log import AuditLog
 from services.users.application.exports import Exports
 from services.users.application.invitations import InvitationUseCases
@@ -77,6 +79,7 @@ from services.users.storage.accounts import (
     MongoRestoredUsers,
     MongoUsers,
 )
+from services.users.storage.api_keys import API_KEY_INDEXES, MongoApiKeys
 from services.users.storage.audit_log import AUDIT_INDEXES, MongoAuditEntries
 from services.users.storage.email_changes import EMAIL_CHANGE_INDEXES, MongoEmailChanges
 from services.users.storage.factor_resets import FACTOR_RESET_INDEXES, MongoFactorResets
@@ -111,6 +114,7 @@ def build(settings: Settings) -> Service:
     teams = TeamUseCases(
         teams=MongoTeams(context.database),
         users=MongoUsers(context.database),
+        key_revoker=KeyRevoker(keys=MongoApiKeys(context.database), outbox=context.outbox),
         outbox=context.outbox,
         transaction=context.database.transaction,
     )
@@ -163,6 +167,7 @@ def build(settings: Settings) -> Service:
             download_links=download_links.DownloadLinks(Cursors(download_key)),
             receipts=use_cases.receipts,
             teams=teams,
+            api_keys=use_cases.api_keys,
             team_policy=TeamPolicy(
                 teams=teams.teams,
                 accounts=keycloak,
@@ -190,6 +195,7 @@ def build(settings: Settings) -> Service:
         indexes={
             **INDEXES,
             **TEAM_INDEXES,
+            **API_KEY_INDEXES,
             **MODERATION_INDEXES,
             **AUDIT_INDEXES,
             **FACTOR_RESET_INDEXES,
@@ -198,6 +204,7 @@ def build(settings: Settings) -> Service:
             **SIGN_IN_INDEXES,
         },
         memberships=teams,
+        api_keys=use_cases.api_keys,
         recovery_handlers=use_cases.recovery_handlers(),
         cached={COLLECTION: BY_ID},
         restore_hooks=_build_restore_hooks(context, use_cases, keycloak),
@@ -365,6 +372,19 @@ def _build_invitations(context: PictureContext, contacts: Contacts) -> Invitatio
     )
 
 
+def _build_api_keys(context: PictureContext, teams: TeamUseCases) -> ApiKeyUseCases:
+    return ApiKeyUseCases(
+        keys=MongoApiKeys(context.database),
+        revoker=teams.key_revoker,
+        memberships=teams,
+        teams=MongoTeams(context.database),
+        users=MongoUsers(context.database),
+        counters=MongoCounters(context.database),
+        outbox=context.outbox,
+        transaction=context.database.transaction,
+    )
+
+
 def _build_operations(context: PictureContext, settings: Settings) -> Operations:
     urls = {context.name: f"http://127.0.0.1:{settings.port}", **parse_peers(settings.peers)}
     return Operations(
@@ -390,6 +410,7 @@ def _build_restore_hooks(
 
     async def reapply_revocations(restore: Restore, report: Report) -> None:
         await MongoTeams(context.database).reapply_revocations(restore, report)
+        await MongoApiKeys(context.database).reapply_revocations(restore, report)
         for user_id in await MongoEmailChanges(context.database).confirmed_user_ids():
             await use_cases.email_updates.reapply(user_id, report)
         await use_cases.security_notices.reapply_objections(restore, report)
@@ -482,6 +503,7 @@ def _build_use_cases(
             MongoSignInRecords(database),
             MongoFactorResets(database),
             email_changes,
+            teams.key_revoker,
         ],
         moderation=moderation,
     )
@@ -527,11 +549,12 @@ def _build_use_cases(
         account_deletion=account_deletion,
         transaction=database.transaction,
     )
+    api_keys = _build_api_keys(context, teams)
     exports = Exports(
         users=users,
         accounts=keycloak,
         teams=teams,
-        security=[security_notices, MongoSignInRecords(database)],
+        security=[security_notices, MongoSignInRecords(database), api_keys],
         moderation=moderation,
         peers=peers,
         archive=ZipArchive,
@@ -546,7 +569,8 @@ def _build_use_cases(
         email_updates=email_updates,
         contacts=contacts,
         exports=exports,
-        audit_log=AuditLog(moderation.audit_entries),
+        audit_log=AuditLog(moderation.audit_entries, MongoApiKeys(database)),
+        api_keys=api_keys,
         adverse_actions=AdverseActions(
             users=users,
             cases=moderation.cases,

@@ -74,6 +74,9 @@ async def _notice_requested(
 async def _notice_objected(
     use_cases: UseCases, message: SecurityNoticeObjected, delivery: Delivery
 ) -> None:
+    # The revocation comes first, because it must not wait for Keycloak.
+    if message.kind == NoticeKind.API_KEY_CREATED and message.target_id:
+        await use_cases.api_keys.revoke_disputed(message.account_id, message.target_id)
     await use_cases.security_notices.sign_out_actor(message)
     if message.kind == NoticeKind.EMAIL_CHANGED and message.target_id:
         await use_cases.email_updates.undo(message.account_id, message.target_id)

@@ -71,6 +71,7 @@ OPEN_TO_SUSPENDED_ACCOUNTS = {
     "ticketing PUT /events/{event_id}/door/rules",
     "ticketing PUT /tickets/{ticket_id}/verify",
     "users DELETE /memberships/{organization_id}",
+    "users DELETE /organizations/{organization_id}/api-keys/{key_id}",
     "users DELETE /organizations/{organization_id}/invitations/{invitation_id}",
     "users DELETE /organizations/{organization_id}/members/{user_id}",
     "users DELETE /security/second-factors/{factor_id}",

@@ -17,7 +17,9 @@ from services.kit.storage.mongo import Mongo
 from services.kit.storage.revocations import RESTORED
 from services.ticketing.tickets.storage.keys import TicketKeys
 from services.ticketing.tickets.storage.revoked_codes import RevokedTicketCodes
+from services.users.application.api_keys.models import ApiKey
 from services.users.application.team_models import Access, Invitation
+from services.users.storage.api_keys import API_KEYS, MongoApiKeys
 from services.users.storage.teams import MongoTeams
 from ticketing.order_management import test_reissues
 
@@ -119,6 +121,30 @@ async def test_removed_and_demoted_team_members_lose_their_access(database: Mong
         await teams.remove_member(removed)
         await teams.set_access(demoted, Access("scanner"))
     assert [member.id for member in await teams.members("club")] == [unchanged.id]
+
+
+async def test_revoked_api_key_stays_invalid(database: Mongo) -> None:
+    keys = MongoApiKeys(database)
+    for name in ("revoked", "unchanged"):
+        key = ApiKey(
+            id=name,
+            organization_id="club",
+            name=name,
+            hint="",
+            permissions=(),
+            event_ids=None,
+            requests_per_minute=1,
+            created_by="club",
+            has_second_factor=False,
+            has_verified_email=True,
+            created_at=utc_now(),
+            expires_at=utc_now() + timedelta(days=1),
+        )
+        await keys.add(key, f"digest of {name}")
+    async with after_target(database, API_KEYS, keys.reapply_revocations):
+        await keys.revoke("revoked")
+    assert await keys.by_digest("digest of revoked") is None
+    assert await keys.by_digest("digest of unchanged") is not None
 
 
 async def test_revoked_team_invitation_stays_invalid(database: Mongo) -> None:

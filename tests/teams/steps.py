@@ -1,5 +1,7 @@
 """Creates teams through the API, on the full stack or on the in-process backend."""
 
+from typing import Any
+
 import httpx
 from msgspec.structs import replace
 
@@ -80,3 +82,29 @@ async def join(
     response = await accept(client, member, token)
     assert response.status_code == 200, response.text
     return member
+
+
+async def post_key(
+    client: Client,
+    organization: Person,
+    *permissions: str,
+    by: Person | None = None,
+    **fields: object,
+) -> httpx.Response:
+    path = f"/organizations/{organization.id}/api-keys"
+    body = {"name": "Accounting", "permissions": permissions, **fields}
+    headers = acting_for(organization, by or organization)
+    return await client.users("POST", path, json=body, headers=headers)
+
+
+async def create_key(
+    client: Client, organization: Person, *permissions: str, **fields: Any
+) -> dict[str, Any]:
+    """Return a new API key with its `secret`."""
+    response = await post_key(client, organization, *permissions, **fields)
+    assert response.status_code == 201, response.text
+    return dict(response.json())
+
+
+def key_auth(key: dict[str, Any]) -> dict[str, str]:
+    return {"Authorization": f"Bearer {key['secret']}"}

@@ -1,11 +1,12 @@
-"""The membership lookup that the services make in the users service."""
+"""The lookups of memberships and API keys that the services make in the users service."""
 
 import httpx
 import pytest
 
-from services.contracts.errors import ForbiddenError, UnavailableError
+from services.contracts.errors import ForbiddenError, TooManyRequestsError, UnavailableError
 from services.contracts.roles import MEMBER, ORGANIZATION, PLATFORM
 from services.contracts.teams import Permission
+from services.kit.identity.api_keys import HttpKeySource, authenticate
 from services.kit.identity.memberships import CACHE_SECONDS, HttpMemberships, act_for
 from services.kit.identity.verifier import Identity
 
@@ -60,3 +61,51 @@ async def test_expired_membership_is_not_used_during_an_outage(status: int) -> N
     users.now += CACHE_SECONDS
     with pytest.raises(UnavailableError):
         await act_for(CALLER, "club", users.memberships)
+
+
+class KeyLookups:
+    def __init__(self, **grant: object) -> None:
+        self.now = 0.0
+        self.status = 200
+        self.grant = {
+            "id": "key",
+            "organizationId": "club",
+            "createdBy": "club",
+            "permissions": ["read-orders"],
+            "eventIds": None,
+            "hasVerifiedEmail": True,
+            "isPaused": False,
+            "retryAfter": 0,
+            **grant,
+        }
+        transport = httpx.MockTransport(
+            lambda _: httpx.Response(self.status, json={"grant": self.grant})
+        )
+        client = httpx.AsyncClient(transport=transport)
+        self.source = HttpKeySource("http://users", httpx.Auth(), client, lambda: self.now)
+
+
+async def test_key_gets_no_unknown_or_excluded_permission() -> None:
+    users = KeyLookups(permissions=["read-orders", "manage-team", "of-a-newer-release"])
+    key = await authenticate("etn_secret", users.source)
+    assert list(filter(key.can, Permission)) == [Permission.READ_ORDERS]
+    assert not key.is_account("club")
+
+
+@pytest.mark.parametrize("status", [404, 503])
+async def test_key_is_not_accepted_during_an_outage(status: int) -> None:
+    users = KeyLookups()
+    await authenticate("etn_secret", users.source)
+    users.status = status
+    with pytest.raises(UnavailableError):
+        await authenticate("etn_secret", users.source)
+
+
+async def test_throttled_key_is_accepted_again_after_its_window() -> None:
+    users = KeyLookups(retryAfter=30)
+    for _ in range(2):
+        with pytest.raises(TooManyRequestsError):
+            await authenticate("etn_secret", users.source)
+        users.grant["retryAfter"] = 0
+        users.now += 15
+    assert (await authenticate("etn_secret", users.source)).api_key_id == "key"

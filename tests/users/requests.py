@@ -4,7 +4,7 @@ import uuid
 
 from client import PASSWORD, picture, random_ip_header
 from scene import Call, RouteCase, Scene, json_request, request
-from teams.steps import invite, join, verified
+from teams.steps import create_key, invite, join, verified
 
 json_request(
     "users PUT /{user_id}",
@@ -147,6 +147,7 @@ async def _set_team_policy(scene: Scene, route_case: RouteCase) -> Call:
 
 @request("users GET /organizations/{organization_id}/second-factor-policy")
 @request("users GET /organizations/{organization_id}/team")
+@request("users GET /organizations/{organization_id}/api-keys")
 @request("users GET /organizations/{organization_id}/audit-log")
 @request("users DELETE /memberships/{organization_id}")
 @request("users GET /internal/organizations/{organization_id}/members/{user_id}")
@@ -154,6 +155,30 @@ async def _idempotent_team_request(scene: Scene, route_case: RouteCase) -> Call:
     unknown_id = uuid.uuid4()
     ids = {"organization_id": scene.owner.id, "invitation_id": unknown_id, "user_id": unknown_id}
     return Call(route_case.path.format(**ids))
+
+
+@request("users POST /organizations/{organization_id}/api-keys")
+async def _create_key(scene: Scene, route_case: RouteCase) -> Call:
+    # Use a new organization, because the number of keys is limited.
+    organization = await verified(scene.client, "organization") if route_case.allowed else None
+    path = route_case.path.format(organization_id=(organization or scene.owner).id)
+    body = {"name": "Accounting", "permissions": ["read-orders"]}
+    return Call(path, {"json": body}, caller=organization)
+
+
+@request("users DELETE /organizations/{organization_id}/api-keys/{key_id}")
+async def _revoke_key(scene: Scene, route_case: RouteCase) -> Call:
+    if not route_case.allowed:
+        return Call(route_case.path.format(organization_id=scene.owner.id, key_id=uuid.uuid4()))
+    organization = await verified(scene.client, "organization")
+    key = await create_key(scene.client, organization, "read-orders")
+    path = route_case.path.format(organization_id=organization.id, key_id=key["id"])
+    return Call(path, caller=organization)
+
+
+@request("users POST /internal/api-keys/lookup")
+async def _look_up_key(_: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path, {"json": {"digest": "0" * 64}})
 
 
 @request("users POST /organizations/{organization_id}/invitations")

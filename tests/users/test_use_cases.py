@@ -42,6 +42,7 @@ from services.kit.runtime.cancellation import cancel_and_wait
 from services.users import domain, messaging
 from services.users.application import exports
 from services.users.application.account_deletion import AccountDeletion, ProfileDeletion
+from services.users.application.api_keys.use_cases import ApiKeyUseCases
 from services.users.application.audit_log import AuditEntries, AuditLog
 from services.users.application.exports import MAX_CONCURRENT, Exports
 from services.users.application.mail_recipients import Contacts
@@ -49,7 +50,13 @@ from services.users.application.models import AVATAR, AccountRecord, Device, Tok
 from services.users.application.moderation.adverse_actions import AdverseActions
 from services.users.application.password_check_queue import MAX_CHECKS_PER_IP
 from services.users.application.passwords import MAX_WAITING, PasswordUseCases
-from services.users.application.ports import DueDeletions, EmailChangeStore, SignInRecords, Teams
+from services.users.application.ports import (
+    ApiKeyStore,
+    DueDeletions,
+    EmailChangeStore,
+    SignInRecords,
+    Teams,
+)
 from services.users.application.profiles import Change, ProfileUseCases, PublicUrls
 from services.users.application.receipts import MAX_KINDS, RECEIPT_RETENTION
 from services.users.application.receipts import Receipts as ReceiptUseCases
@@ -187,7 +194,8 @@ class Context:
         )
         self.use_cases = UseCases(
             queue_emails=AsyncMock(),
-            audit_log=AuditLog(Mock(AuditEntries)),
+            audit_log=AuditLog(Mock(AuditEntries), Mock(ApiKeyStore)),
+            api_keys=Mock(ApiKeyUseCases),
             adverse_actions=Mock(AdverseActions),
             step_up=self.step_up,
             second_factors=Mock(SecondFactors),

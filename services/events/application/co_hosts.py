@@ -53,8 +53,13 @@ class CoHosts:
     async def record_invitations(
         self, caller: Identity, event: Event, invitee_ids: Sequence[str], now: datetime
     ) -> None:
-        """Audit new invitations and notify the owners, in the caller's transaction."""
+        """Audit new invitations and notify the owners, in the caller's transaction.
+
+        Raises:
+            ForbiddenError: the caller is an API key, which a co-host's access would outlive.
+        """
         for invitee_id in invitee_ids:
+            caller.check_not_api_key("invite a co-host")
             await audit.record_team_action(
                 self.outbox, caller, "co-host.invite", invitee_id, event_id=event.id
             )

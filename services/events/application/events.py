@@ -452,6 +452,7 @@ class EventUseCases:
         may_delay: bool = True,
     ) -> bool:
         """Notify the owners of a cancellation with refunds. Return False if it is delayed."""
+        caller.check_not_api_key("cancel an event that has orders")
         if not may_delay:
             caller.check_step_up()
         if caller.has_stepped_up:

@@ -284,6 +284,8 @@ class SeriesChanges:
             after = effect.after or effect.before
             invitee_ids = [key for key in after.co_host_ids if key not in effect.before.co_host_ids]
             await self.event_use_cases.check_invitees(after.creator_id, invitee_ids)
+            if invitee_ids:
+                caller.check_not_api_key("invite a co-host")
             if invitee_ids and effect.has_orders:
                 caller.check_step_up()  # A co-host reads the attendees (ADR 98).
 

@@ -25,6 +25,7 @@ from litestar.router import Router
 from litestar.types import ControllerRouterHandler
 
 from services.contracts import idempotency
+from services.contracts.api_keys import is_api_key
 from services.contracts.branding import active_branding
 from services.contracts.errors import (
     InvalidError,
@@ -100,20 +101,28 @@ async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> 
     """Authenticate requests to secured routes before the body is read (a Litestar guard).
 
     The token's Keycloak session must be active. A public route that is open to teams needs a token
-    if the caller acts for an organization.
+    if the caller acts for an organization, and checks an API key if there is one.
 
     Raises:
         UnauthenticatedError: The token is missing or invalid, or the session has ended.
         ForbiddenError: The caller may not call this route for the requested organization, or is
             suspended.
         UnavailableError: The token signing keys or the membership cannot be fetched.
+        TooManyRequestsError: An API key has exceeded its rate limit.
     """
     if isinstance(handler, HTTPRouteHandler) and (
         handler.resolve_security()
-        or (teams.OPTION in handler.opt and teams.requested_organization(connection))
+        or (
+            teams.OPTION in handler.opt
+            and (teams.requested_organization(connection) or _has_api_key(connection))
+        )
     ):
         if download_links.is_link(connection):
             await _check_link(connection, handler)
+            return
+        if _has_api_key(connection):
+            connection.scope["auth"] = await teams.authorize_key(connection, _bearer(connection))
+            _check_suspension(connection, handler)
             return
         if handler.opt.get("is_open_to_guests") and (guest := await _guest(connection)):
             remember_caller(connection.scope, guest)
@@ -144,6 +153,7 @@ async def _check_link(connection: AnyConnection, handler: HTTPRouteHandler) -> N
 async def _issue_link(request: AnyRequest) -> Response[Any]:
     links: download_links.DownloadLinks = await dependency(request, "download_links")
     caller: Identity = request.scope["auth"]
+    caller.check_not_api_key("create a download link: request the file itself")
     if caller.actor_id is None:
         return await links.issue(request, caller, None)
     return await links.issue(request, await _identity(request), caller.user_id)
@@ -162,7 +172,7 @@ async def _guest(connection: AnyConnection) -> Identity | None:
 
 
 def _check_suspension(connection: AnyConnection, handler: HTTPRouteHandler) -> None:
-    """Deny a suspended account's writes and exports, and everything that it would do for a team."""
+    """Deny a suspended account's writes, exports and API keys, and all its work for a team."""
     # The media service has no copy of the restrictions, and accepts writes only from services.
     restrictions: Restrictions | None = connection.app.state.get("restrictions")
     if restrictions is None:
@@ -170,7 +180,7 @@ def _check_suspension(connection: AnyConnection, handler: HTTPRouteHandler) -> N
     caller: Identity = connection.scope["auth"]
     restrictions.active.check_not_suspended(caller.actor_id)
     is_read = handler.http_methods <= SAFE_METHODS and not handler.opt.get("denies_suspended")
-    if not (is_read or handler.opt.get("allows_suspended")):
+    if caller.api_key_id or not (is_read or handler.opt.get("allows_suspended")):
         restrictions.active.check_not_suspended(caller.user_id)
     if caller.user_id in restrictions.active.suspended_users:
         connection.scope["auth"] = msgspec.structs.replace(caller, is_suspended=True)
@@ -368,6 +378,10 @@ async def _identity(connection: AnyConnection) -> Identity:
 def _header(connection: AnyConnection, raw_name: bytes) -> str:
     values = (value for name, value in connection.scope["headers"] if name == raw_name)
     return next(values, b"").decode("latin-1")
+
+
+def _has_api_key(connection: AnyConnection) -> bool:
+    return is_api_key(bearer_token(_header(connection, b"authorization")))
 
 
 def _bearer(connection: AnyConnection) -> str:

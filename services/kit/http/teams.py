@@ -1,4 +1,4 @@
-"""Opens routes to the members of an organization's team, and authorizes their requests."""
+"""Opens routes to an organization's team members and API keys, and authorizes their requests."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -6,8 +6,11 @@ from typing import Any
 
 from litestar.connection import ASGIConnection
 
+from services.contracts.api_keys import KEY_PERMISSIONS
 from services.contracts.errors import ForbiddenError
 from services.contracts.teams import HEADER, Permission
+from services.kit.http.error_responses import remember_caller
+from services.kit.identity import api_keys
 from services.kit.identity.memberships import act_for
 from services.kit.identity.verifier import Identity
 from services.kit.runtime import logs
@@ -59,10 +62,12 @@ def team_permission(
         more: Further permissions. The member needs all of them.
         checks_event: The use case enforces the member's event limit itself, with
             `Identity.check_event` or by filtering on `Identity.event_ids`.
-        allows_keys: Whether API keys may call the route. Pass ``False`` if it gives lasting access
-            to another person or device, because that access would outlive the key.
+        allows_keys: Whether API keys may call the route. Pass ``False`` if it always needs
+            step-up, or if it gives a person or a device access that would outlive the key.
     """
-    return {OPTION: TeamAccess(frozenset({permission, *more}), checks_event, allows_keys)}
+    permissions = frozenset({permission, *more})
+    is_open_to_keys = allows_keys and permissions <= KEY_PERMISSIONS
+    return {OPTION: TeamAccess(permissions, checks_event, is_open_to_keys)}
 
 
 def requested_organization(connection: ASGIConnection[Any, Any, Any, Any]) -> str | None:
@@ -86,8 +91,35 @@ async def authorize_member(
     if access is None:
         raise ForbiddenError(f"{HEADER}: this operation is not available to team members")
     member = await act_for(caller, organization_id, connection.app.state.memberships)
+    return _admit(connection, access, member)
+
+
+async def authorize_key(connection: ASGIConnection[Any, Any, Any, Any], secret: str) -> Identity:
+    """Return the identity for a request with an API key.
+
+    Raises:
+        ForbiddenError: The route is not open to keys, or the key is insufficient or paused.
+        UnauthenticatedError: The key is unknown, expired or revoked.
+        TooManyRequestsError: The key has exceeded its rate limit.
+        UnavailableError: The key cannot be looked up.
+    """
+    access: TeamAccess | None = connection.route_handler.opt.get(OPTION)
+    if access is None or not access.allows_keys:
+        raise ForbiddenError("Authorization: this operation is not available to API keys")
+    key = await api_keys.authenticate(secret, connection.app.state.api_keys)
+    remember_caller(connection.scope, key)
+    if requested_organization(connection) not in {None, key.user_id}:
+        raise ForbiddenError(f"{HEADER}: the API key belongs to another organization")
+    return _admit(connection, access, key)
+
+
+def _admit(
+    connection: ASGIConnection[Any, Any, Any, Any], access: TeamAccess, member: Identity
+) -> Identity:
     # The middleware resets these fields after it has logged the request.
-    ids = {"organization_id": organization_id, "actor_id": member.acting_user()}
+    ids = {"organization_id": member.as_user(), "actor_id": member.acting_user()}
+    if member.api_key_id is not None:
+        ids["api_key_id"] = member.api_key_id
     logs.request_ids.set({**logs.request_ids.get(), **ids})
     access.check(member, connection.path_params.get("event_id"))
     method = connection.scope.get("method")

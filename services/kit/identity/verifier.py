@@ -79,6 +79,10 @@ class Identity(msgspec.Struct, frozen=True):
         is_proven = self.has_verified_email and self.email and self.email.isascii()
         return self.email.lower() if is_proven else None
 
+    @property
+    def _access_name(self) -> str:
+        return "team role" if self.api_key_id is None else "API key"
+
     def can(self, permission: Permission) -> bool:
         """Return whether the caller has a permission. An account acting as itself has them all."""
         return self.actor_id is None or permission in self.permissions
@@ -86,7 +90,7 @@ class Identity(msgspec.Struct, frozen=True):
     def check_permission(self, permission: Permission) -> None:
         """Raise `ForbiddenError` unless the caller has the permission."""
         if not self.can(permission):
-            message = f"your team role lacks the permission {permission}"
+            message = f"your {self._access_name} lacks the permission {permission}"
             raise ForbiddenError(message, code="permission-denied")
 
     def covers_event(self, event_id: str) -> bool:
@@ -96,13 +100,13 @@ class Identity(msgspec.Struct, frozen=True):
     def check_event(self, event_id: str) -> None:
         """Raise `ForbiddenError` if the caller is a team member who is limited to other events."""
         if not self.covers_event(event_id):
-            message = "your team role is limited to other events"
+            message = f"your {self._access_name} is limited to other events"
             raise ForbiddenError(message, code="permission-denied")
 
     def check_all_events(self) -> None:
         """Raise `ForbiddenError` if the caller is a team member who is limited to some events."""
         if self.event_ids is not None:
-            message = "your team role is limited to some events"
+            message = f"your {self._access_name} is limited to some events"
             raise ForbiddenError(message, code="permission-denied")
 
     def is_account(self, user_id: str | None) -> bool:
@@ -130,14 +134,21 @@ class Identity(msgspec.Struct, frozen=True):
             message = "email: verify your address, then refresh your token or sign in again"
             raise ForbiddenError(message, code="email-not-verified", field="email")
 
+    def check_not_api_key(self, action: str) -> None:
+        """Raise `ForbiddenError` if the caller is an API key. `action` completes the message."""
+        if self.api_key_id is not None:
+            raise ForbiddenError(f"an API key cannot {action}", code="permission-denied")
+
     def check_step_up(self) -> None:
         """Check that the user has recently entered the password, and the second factor if any.
 
         Call this after the permission checks, so that only entitled users are prompted.
 
         Raises:
-            ForbiddenError: The request has no valid step-up token (code ``step-up-required``).
+            ForbiddenError: The request has no valid step-up token (code ``step-up-required``), or
+                the caller is an API key.
         """
+        self.check_not_api_key("do this, because it needs a user's password")
         if not self.has_stepped_up:
             message = f"{STEP_UP_HEADER}: confirm your password with POST /api/users/step-up"
             raise ForbiddenError(message, code="step-up-required")

@@ -324,7 +324,7 @@ class CampaignController(Controller):
         description="Email the campaign to the caller's own verified address, at most "
         f"{TESTS_PER_HOUR} times per hour.",
         operation_id="sendCampaignTest",
-        opt=MANAGE,
+        opt=team_permission(Permission.MANAGE_AUDIENCE, allows_keys=False),
     )
     async def send_test(
         self,

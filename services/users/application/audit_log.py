@@ -1,7 +1,7 @@
 """Stores and lists the audit entries that all services publish (ADR 76)."""
 
 import uuid
-from collections.abc import AsyncIterator, Collection
+from collections.abc import AsyncIterator, Collection, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Final, Protocol
@@ -11,6 +11,7 @@ import msgspec
 from services.contracts.messages import ActionAudited, PersonalDataRead
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
+from services.users.application.ports import ApiKeyStore
 from services.users.application.teams import check_manages_team
 
 # The action of all reads by staff. Their target is the route.
@@ -26,6 +27,7 @@ class AuditEntry(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     target_id: str
     target_label: str | None = None
     actor_id: str | None = None
+    api_key_id: str | None = None
     organization_id: str | None = None
     owner_id: str | None = None
     event_id: str | None = None
@@ -75,6 +77,7 @@ class AuditLog:
     """The audit log of administrators and teams."""
 
     entries: AuditEntries
+    api_keys: ApiKeyStore
 
     async def record(self, message: ActionAudited, message_id: str, occurred_at: datetime) -> None:
         """Store a published entry. Idempotent."""
@@ -85,6 +88,7 @@ class AuditLog:
             target_id=message.target_id,
             target_label=message.target_label,
             actor_id=message.actor_id,
+            api_key_id=message.api_key_id,
             organization_id=message.organization_id,
             owner_id=message.owner_id,
             event_id=message.event_id,
@@ -118,3 +122,14 @@ class AuditLog:
         """Return an organization's log. Raise `ForbiddenError` unless the caller manages it."""
         check_manages_team(caller, organization_id)
         return await self.entries.of_organization(organization_id, window)
+
+    async def key_names(
+        self, entries: Collection[AuditEntry], organization_id: str | None
+    ) -> Mapping[str, str]:
+        """Return the names of the entries' API keys by ID, for one organization or for all.
+
+        The log stores no names, because free text can be personal and entries cannot be erased.
+        """
+        key_ids = {entry.api_key_id or entry.target_id for entry in entries}
+        keys = (await self.api_keys.get_many(key_ids)).values()
+        return {key.id: key.name for key in keys if organization_id in {None, key.organization_id}}

@@ -81,7 +81,7 @@ class TeamExport(Protocol):
 
 
 class SecurityExport(Protocol):
-    """The source of a user's security notices or sign-in records."""
+    """The source of a user's security notices, sign-in records or API keys."""
 
     def export(self, user_id: str) -> AsyncIterator[ExportLine]:
         """Yield one section with its items."""

@@ -67,18 +67,27 @@ class Invitation(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 def valid_access(role: TeamRole, event_ids: Sequence[str] | None) -> Access:
     """Validate an event limit and combine it with a role.
 
-    The events need not exist. An ID of another organization's event grants nothing.
-
     Raises:
         InvalidError: the list is empty, too long or malformed, or the role is owner.
     """
-    if event_ids is None:
-        return Access(role.value)
-    if role is TeamRole.OWNER:
+    if role is TeamRole.OWNER and event_ids is not None:
         raise InvalidError("eventIds: an owner cannot be limited to events", field="eventIds")
+    return Access(role.value, valid_event_limit(event_ids))
+
+
+def valid_event_limit(event_ids: Sequence[str] | None) -> tuple[str, ...] | None:
+    """Return an event limit without duplicates.
+
+    The events need not exist. An ID of another organization's event grants nothing.
+
+    Raises:
+        InvalidError: the list is empty, too long or malformed.
+    """
+    if event_ids is None:
+        return None
     if not 0 < len(event_ids) <= MAX_EVENTS or not all(map(_EVENT_ID.fullmatch, event_ids)):
         raise InvalidError(f"eventIds: expected 1 to {MAX_EVENTS} event IDs", field="eventIds")
-    return Access(role.value, tuple(sorted(set(event_ids))))
+    return tuple(sorted(set(event_ids)))
 
 
 def token_digest(token: str) -> str:

@@ -17,6 +17,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import instant_text
 from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Transaction
+from services.users.application.api_keys.revoker import KeyRevoker
 from services.users.application.ports import Teams, Users
 from services.users.application.team_models import PRIVILEGED_ROLES, Access, Invitation, Member
 from services.users.domain import User
@@ -66,6 +67,7 @@ class TeamUseCases:
 
     teams: Teams
     users: Users
+    key_revoker: KeyRevoker
     outbox: Outbox
     transaction: Transaction
 
@@ -128,6 +130,8 @@ class TeamUseCases:
                 await self._notify(NoticeKind.TEAM_ROLE_GRANTED, caller, member)
             if Permission.MANAGE_TEAM not in access.grant.permissions:
                 await self._revoke_invitations_by(member)
+            if Permission.MANAGE_INTEGRATIONS not in access.grant.permissions:
+                await self.key_revoker.revoke_of_member(member, caller.acting_user())
             await audit_team_change(
                 self.outbox, caller.acting_user(), organization_id, "member.update", user_id
             )
@@ -160,6 +164,7 @@ class TeamUseCases:
         await self._revoke_invitations_by(member)
         await self.teams.remove_member(member)
         actor_id = caller.acting_user()
+        await self.key_revoker.revoke_of_member(member, actor_id)
         if actor_id == user_id:
             await record_departure(self.outbox, member)
         else:
@@ -182,6 +187,7 @@ class TeamUseCases:
 
         Door staff stay, so that a recovery during an event does not close the door.
         """
+        await self.key_revoker.revoke_recent(user_id, since)
         for membership in await self.teams.memberships(user_id):
             await self._revoke_invitations_by(membership)
         for invitation in await self.teams.invitations(user_id):
@@ -190,6 +196,7 @@ class TeamUseCases:
             granted_at = member.changed_at or member.joined_at
             if member.access.role in PRIVILEGED_ROLES and granted_at >= since:
                 await self.teams.remove_member(member)
+                await self.key_revoker.revoke_of_member(member, user_id)
                 await audit_team_change(
                     self.outbox, user_id, user_id, "member.remove", member.user_id
                 )

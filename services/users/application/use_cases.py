@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from services.kit.storage.intents import RecoveryHandler
 from services.users.application import models
 from services.users.application.account_deletion import AccountDeletion
+from services.users.application.api_keys.use_cases import ApiKeyUseCases
 from services.users.application.audit_log import AuditLog
 from services.users.application.exports import Exports
 from services.users.application.mail_recipients import Contacts
@@ -35,6 +36,7 @@ class UseCases:
     exports: Exports
     receipts: Receipts
     audit_log: AuditLog
+    api_keys: ApiKeyUseCases
     queue_emails: QueueEmails
     adverse_actions: AdverseActions
     step_up: StepUp

@@ -8,6 +8,7 @@ from services.kit.http.client_address import TrustedProxies
 from services.kit.http.download_links import DownloadLinks
 from services.kit.http.error_responses import plain_text
 from services.kit.identity.signing_keys import SigningKeys
+from services.users.application.api_keys.use_cases import ApiKeyUseCases
 from services.users.application.audit_log import AuditLog
 from services.users.application.exports import Exports
 from services.users.application.invitations import InvitationUseCases
@@ -37,6 +38,7 @@ from services.users.application.security.team_policy import TeamPolicy
 from services.users.application.sign_in import SignInUseCases
 from services.users.application.teams import TeamUseCases
 from services.users.domain import MAX_NAME, ROLES
+from services.users.http.api_keys import ApiKeyController, look_up_api_key
 from services.users.http.authentication import SessionController
 from services.users.http.controllers import UserController
 from services.users.http.cookie_sessions import BrowserSessionController
@@ -73,6 +75,7 @@ PARAMETERS: Parameters = {
     "invitation_id": described(
         "The invitation's ID.", "8d4f6b12-0c3e-4a7d-b5f9-1e2c3d4a5b6c", format="id"
     ),
+    "key_id": described("The API key's ID.", "5a2d8c31-9e47-4b60-8f1a-7c3e6d0b2a94", format="id"),
     "factor_id": described(
         "The second factor's ID.", "2e8b6c0d-1e2f-4a4b-9c7a-1c9e0b5d3f4a", format="id"
     ),
@@ -117,6 +120,7 @@ API = Api(
         TeamController,
         TeamPolicyController,
         MembershipController,
+        ApiKeyController,
         OperationsController,
         ReportController,
         AppealController,
@@ -127,6 +131,7 @@ API = Api(
         compose_notice_email,
         get_contact,
         get_membership,
+        look_up_api_key,
         prepare_invitation_email,
     ],
     legacy_error_format=plain_text,
@@ -171,6 +176,7 @@ class RouteDependencies(ModerationDependencies, SignInDependencies):
     security_notices: SecurityNotices
     teams: TeamUseCases
     team_policy: TeamPolicy
+    api_keys: ApiKeyUseCases
     invitations: InvitationUseCases
     urls: PublicUrls
     operations: Operations

@@ -29,6 +29,10 @@ MEANINGS: Final = {
     "recipient-barred": "The address is on the organization's barred list.",
     "reserved-name": "The name imitates the site or its staff.",
     "required-action": "The user must first complete an action on Keycloak's sign-in page.",
+    # API keys
+    "invalid-api-key": "The API key is unknown, expired or revoked.",
+    "api-key-paused": "The key lacks a required second factor, or its account awaits deletion.",
+    "too-many-api-keys": "The organization has the maximum number of API keys.",
     # Account security
     "step-up-required": "The request needs a token from `POST /step-up` in `X-Step-Up-Token`.",
     "email-code-required": "The step-up needs the code from an email in `emailCode`.",

@@ -39,6 +39,12 @@ TEAM_ERRORS: Mapping[int, Sequence[str]] = {
     403: ["not-a-member", "permission-denied", "second-factor-required"],
     503: [],
 }
+KEY_ERRORS: Mapping[int, Sequence[str]] = {
+    401: ["invalid-api-key"],
+    403: [*TEAM_ERRORS[403], "api-key-paused"],
+    429: [],
+    503: [],
+}
 _RETRY_AFTER = {
     "description": "Seconds to wait before retrying.",
     "schema": {"type": "integer"},
@@ -141,6 +147,7 @@ def _describe_operation(
         parameter.update(parameters.get(parameter["name"], {}))
     if access := handler.opt.get(teams.OPTION):
         operation["x-team-permissions"] = sorted(map(str, access.permissions))
+        operation["x-open-to-api-keys"] = access.allows_keys
     if handler.opt.get("is_open_to_guests"):
         operation["x-open-to-guests"] = True
     if download_links.OPTION in handler.opt:
@@ -169,7 +176,7 @@ def _describe_responses(
     responses = operation["responses"]
     body_errors = BODY_ERRORS if "requestBody" in operation else {}
     auth_statuses = (401, 403, 503) if handler.resolve_security() else ()
-    team_errors = TEAM_ERRORS if teams.OPTION in handler.opt else {}
+    team_errors = _team_errors(handler)
     for status in sorted({*map(int, responses), *body_errors, *team_errors, *auth_statuses, 500}):
         if status >= HTTPStatus.BAD_REQUEST:
             codes = [
@@ -194,6 +201,12 @@ def _describe_responses(
         elif status != HTTPStatus.MULTI_STATUS:
             _describe_success(responses[str(status)], HTTPStatus(status))
     _describe_missing_page(responses)
+
+
+def _team_errors(handler: HTTPRouteHandler) -> Mapping[int, Sequence[str]]:
+    if access := handler.opt.get(teams.OPTION):
+        return KEY_ERRORS if access.allows_keys else TEAM_ERRORS
+    return {}
 
 
 def _describe_missing_page(responses: dict[str, Any]) -> None:

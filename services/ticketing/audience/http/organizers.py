@@ -122,7 +122,7 @@ class AudienceController(Controller):
         responses=documented(400, 401, 503, codes={403: ["step-up-required"]}),
         summary="Export subscribers as CSV",
         operation_id="exportSubscribers",
-        opt=SHOWS_ADDRESSES,
+        opt={**team_permission(Permission.MANAGE_AUDIENCE, allows_keys=False), **DENIES_SUSPENDED},
     )
     async def export(
         self,

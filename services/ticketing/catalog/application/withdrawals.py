@@ -60,6 +60,8 @@ class Withdrawals:
                     "end its sale instead, which also lets the unpaid holds expire"
                 )
         causes_refunds = any([await self.orders.list_with_sold_tickets(item, 1) for item in types])
+        if causes_refunds:
+            caller.check_not_api_key("withdraw tickets that were sold")
         if causes_refunds and not may_delay:
             caller.check_step_up()
         if causes_refunds and not caller.has_stepped_up:

@@ -308,7 +308,7 @@ class EventController(Controller):
         security=BEARER,
         responses=documented(401, 404, 409, 503, codes={403: ["step-up-required"]}),
         summary="Refund all tickets of an event",
-        opt={**team_permission(Permission.REFUND), **ALLOWS_SUSPENDED},
+        opt={**team_permission(Permission.REFUND, allows_keys=False), **ALLOWS_SUSPENDED},
         operation_id="refundEvent",
     )
     async def refund(

@@ -48,6 +48,8 @@ class BulkGuard:
 
     async def count_rows(self, caller: Identity, count: int) -> None:
         """Count the attendees, guests or orders on a page. A step-up starts the count again."""
+        if caller.api_key_id is not None:
+            return  # Creating the key needed step-up, and the key has its own rate limit.
         key = f"rows:{caller.acting_user()}"
         if caller.has_stepped_up:
             await self.counters.reset(key, self.clock())

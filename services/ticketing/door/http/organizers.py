@@ -71,7 +71,7 @@ class DoorController(Controller):
 
     @post(
         "/devices",
-        opt=MANAGE_DOOR,
+        opt={**team_permission(Permission.MANAGE_DOOR, allows_keys=False), **ALLOWS_SUSPENDED},
         responses=documented(
             404,
             codes={403: ["step-up-required"], 409: ["gate-taken", "device-limit", "door-closed"]},

@@ -185,7 +185,10 @@ class OrganizerOrderController(Controller):
         media_type=CSV,
         responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
         summary="Export orders as CSV",
-        opt={**team_permission(Permission.READ_ORDERS, checks_event=True), **DENIES_SUSPENDED},
+        opt={
+            **team_permission(Permission.READ_ORDERS, checks_event=True, allows_keys=False),
+            **DENIES_SUSPENDED,
+        },
         operation_id="exportOrganizerOrders",
     )
     async def export(

@@ -27,6 +27,7 @@ Promoters = NamedDependency[PromoterUseCases]
 Reports = NamedDependency[PromoterReports]
 # The secret URL shows sales, so creating one also needs the permission to read them.
 MANAGE = team_permission(Permission.EDIT_EVENTS, Permission.READ_SALES)
+ISSUES_SECRET = team_permission(Permission.EDIT_EVENTS, Permission.READ_SALES, allows_keys=False)
 
 
 class PromoterController(Controller):
@@ -57,7 +58,7 @@ class PromoterController(Controller):
         responses=documented(400, 401, 403, 404, 503, codes={409: ["ref-taken", "promoter-limit"]}),
         summary="Add a promoter",
         operation_id="addPromoter",
-        opt=MANAGE,
+        opt=ISSUES_SECRET,
     )
     async def add(
         self,
@@ -99,7 +100,7 @@ class PromoterController(Controller):
         responses=documented(401, 403, 404, 503),
         summary="Replace the secret link of a promoter",
         operation_id="replacePromoterSecret",
-        opt=MANAGE,
+        opt=ISSUES_SECRET,
     )
     async def replace_secret(
         self,

@@ -10,7 +10,7 @@ from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.teams import team_permission
 from services.ticketing.core.domain.scopes import Standing
 from services.ticketing.core.http.scopes import SeriesId
-from services.ticketing.promoters.http.routes import MANAGE, Promoters, Reports
+from services.ticketing.promoters.http.routes import ISSUES_SECRET, MANAGE, Promoters, Reports
 from services.ticketing.promoters.http.schemas import (
     PromoterChange,
     PromoterInput,
@@ -51,7 +51,7 @@ class StandingPromoterController(Controller):
         responses=documented(400, 401, 403, 404, 503, codes={409: ["ref-taken", "promoter-limit"]}),
         summary="Add a standing promoter",
         operation_id="addStandingPromoter",
-        opt=MANAGE,
+        opt=ISSUES_SECRET,
     )
     async def add(
         self,
@@ -99,7 +99,7 @@ class StandingPromoterController(Controller):
         responses=documented(401, 403, 404, 503),
         summary="Replace the secret link of a standing promoter",
         operation_id="replaceStandingPromoterSecret",
-        opt=MANAGE,
+        opt=ISSUES_SECRET,
     )
     async def replace_secret(
         self,

@@ -105,7 +105,7 @@ class SalesController(Controller):
         media_type=CSV,
         responses=documented(401, 404, 503, codes={403: ["step-up-required"]}),
         summary="Export attendees as CSV",
-        opt={**team_permission(Permission.MANAGE_DOOR), **DENIES_SUSPENDED},
+        opt={**team_permission(Permission.MANAGE_DOOR, allows_keys=False), **DENIES_SUSPENDED},
         operation_id="exportAttendees",
     )
     async def attendees_csv(

@@ -1,5 +1,6 @@
 """HTTP routes and response bodies of the audit log."""
 
+from collections.abc import Mapping
 from typing import Annotated
 
 from litestar import get
@@ -35,10 +36,16 @@ class AuditEntryView(View, frozen=True, kw_only=True):
     target_id: Annotated[str, about("ID of the changed record or of a case's content, or a route.")]
     target_name: Annotated[
         str | None,
-        about("Name of an account or ticket type, a promo code, a `ref` or an order number."),
+        about("Name of an account, key or ticket type, a promo code, a `ref` or an order number."),
     ] = None
     actor: Annotated[
         AccountReference | None, about("Absent for reports and automatic actions.")
+    ] = None
+    api_key_id: Annotated[
+        str | None, about("The API key that acted. `actor` is then its creator.")
+    ] = None
+    api_key_name: Annotated[
+        str | None, about("Name of that key. Absent for the key of another organization.")
     ] = None
     organization: Annotated[AccountReference | None, about("Whom the actor acted for.")] = None
     owner: Annotated[
@@ -61,15 +68,20 @@ class AuditPage(CursorPage[AuditEntryView], frozen=True, kw_only=True):
     items: Annotated[list[AuditEntryView], about("The entries, newest first.")]
 
 
-def _entry_view(entry: AuditEntry, users: UsersById) -> AuditEntryView:
+def _entry_view(
+    entry: AuditEntry, users: UsersById, key_names: Mapping[str, str]
+) -> AuditEntryView:
+    target_label = key_names.get(entry.target_id, entry.target_label)
     organization_id = entry.organization_id
     return AuditEntryView(
         id=entry.id,
         occurred_at=instant_text(entry.occurred_at),
         action=entry.action,
         target_id=entry.target_id,
-        target_name=account_reference(entry.target_id, users).name or entry.target_label,
+        target_name=account_reference(entry.target_id, users).name or target_label,
         actor=account_reference(entry.actor_id, users) if entry.actor_id else None,
+        api_key_id=entry.api_key_id,
+        api_key_name=key_names.get(entry.api_key_id or ""),
         organization=account_reference(organization_id, users) if organization_id else None,
         owner=account_reference(entry.owner_id, users) if entry.owner_id else None,
         event_id=entry.event_id,
@@ -79,13 +91,15 @@ def _entry_view(entry: AuditEntry, users: UsersById) -> AuditEntryView:
     )
 
 
-async def _with_names(page: Page[AuditEntry], directory: AccountDirectory) -> AuditPage:
+async def _with_names(
+    page: Page[AuditEntry], directory: AccountDirectory, key_names: Mapping[str, str]
+) -> AuditPage:
     users = await directory.by_id(
         user_id
         for entry in page.items
         for user_id in (entry.actor_id, entry.organization_id, entry.owner_id, entry.target_id)
     )
-    return AuditPage.of(page, lambda entry: _entry_view(entry, users))
+    return AuditPage.of(page, lambda entry: _entry_view(entry, users, key_names))
 
 
 class AuditLogController(AdminController):
@@ -129,7 +143,7 @@ class AuditLogController(AdminController):
             paging.cursor_window(limit, cursor),
             excluded_case_ids=await case_reader.own_case_ids(caller),
         )
-        return await _with_names(page, directory)
+        return await _with_names(page, directory, await audit_log.key_names(page.items, None))
 
 
 @DEEP_PAGES
@@ -153,11 +167,12 @@ async def list_team_audit_log(
 ) -> AuditPage:
     """Return the changes and exports of the last two years.
 
-    The log covers the organization's own account, its team, its door devices, the co-hosts of its
-    events and administrators.
+    The log covers the organization's own account, its team, its API keys, its door devices, the
+    co-hosts of its events and administrators.
     """
     page = await audit_log.of_team(caller, organization_id, paging.cursor_window(limit, cursor))
-    named = await _with_names(page, directory)
+    key_names = await audit_log.key_names(page.items, organization_id)
+    named = await _with_names(page, directory, key_names)
     return replace(named, items=[_without_administrator(item) for item in named.items])
 
 

@@ -1,0 +1,1 @@
+"""The API keys of organizations (docs/adr/0145-api-keys.md)."""
