@@ -77,6 +77,7 @@ nav:
           - guides/night-report.md
           - guides/get-paid.md
           - guides/teams.md
+          - guides/api-keys.md
       - Members:
           - guides/find-events.md
           - guides/artists.md
@@ -133,6 +134,7 @@ nav:
       - Lifecycle matrix:
           - lifecycle/README.md
           - lifecycle/add-ons.md
+          - lifecycle/api-keys.md
           - lifecycle/artists.md
           - lifecycle/audience.md
           - lifecycle/barred-list.md

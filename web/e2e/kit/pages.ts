@@ -83,6 +83,7 @@ export const PAGES: Record<Role, string[]> = {
     "organizer/audience/campaigns/new",
     "organizer/team",
     "organizer/audit-log",
+    "organizer/integrations/keys",
     "organizer/settings",
     "organizer/integrations/widget",
     "chat",

@@ -20,6 +20,17 @@ export function roleHint(role: string): string {
 
 /** Formats a role and its event limit, such as `Manager · 2 events`. */
 export function describeAccess({ role, eventIds }: Access): string {
-  const limit = eventIds ? t("teams.eventCount", { count: eventIds.length }) : t("teams.allEvents");
-  return `${roleName(role)} · ${limit}`;
+  return `${roleName(role)} · ${describeEventLimit(eventIds)}`;
+}
+
+export function describeEventLimit(eventIds: string[] | null): string {
+  return eventIds ? t("teams.eventCount", { count: eventIds.length }) : t("teams.allEvents");
+}
+
+const MAX_EVENTS = 100;
+
+/** Returns an error message if an event limit has no events or too many. */
+export function eventLimitError(eventIds: string[] | null): string | undefined {
+  const isValid = !eventIds || (eventIds.length >= 1 && eventIds.length <= MAX_EVENTS);
+  return isValid ? undefined : t("teams.chooseEvents", { max: MAX_EVENTS });
 }

@@ -31,7 +31,11 @@ const COLUMNS = ["action", "actor", "time", "target"] as const;
             <p v-if="entry.reason" class="quiet">{{ reasonLabel(entry.reason) }}</p>
           </td>
           <td>
-            <p>{{ entry.isByPlatform ? t("audit.platform") : accountName(entry.actor) }}</p>
+            <template v-if="entry.apiKeyId">
+              <p>{{ t("audit.apiKey", { name: entry.apiKeyName ?? entry.apiKeyId }) }}</p>
+              <p class="quiet">{{ t("apiKeys.createdBy", { name: accountName(entry.actor) }) }}</p>
+            </template>
+            <p v-else>{{ entry.isByPlatform ? t("audit.platform") : accountName(entry.actor) }}</p>
             <!-- Names are not unique, so a member could copy a colleague's name. -->
             <p
               v-if="entry.actor?.username && entry.actor.username !== entry.actor.name"

@@ -2,31 +2,28 @@
 /** Invites a person, or changes the role and event limit of an existing `member`. */
 import { computed, ref, useTemplateRef } from "vue";
 import FormField from "@/kit/components/FormField.vue";
-import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { formatDay } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
 import { acting } from "@/teams/acting";
-import { roleHint, roleName, ROLES } from "@/teams/roles";
+import { eventLimitError, roleHint, roleName, ROLES } from "@/teams/roles";
 import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
 import SubmitButton from "@/users/SubmitButton.vue";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
-import { useOrganizedEvents } from "@/workspace/eventFilter";
+import MemberKeysNotice from "@/workspace/integrations/keys/MemberKeysNotice.vue";
+import ChoiceLabel from "@/workspace/team/ChoiceLabel.vue";
+import EventLimitField from "@/workspace/team/EventLimitField.vue";
 import { errorText, invite, updateMember, type Member } from "@/workspace/team/queries";
 
 const { member = undefined } = defineProps<{ member?: Member }>();
 const emit = defineEmits<{ saved: [] }>();
 
-const MAX_EVENTS = 100;
-
 const email = ref("");
 const role = ref(member?.role ?? "scanner");
-const isLimited = ref(Boolean(member?.eventIds));
-const eventIds = ref([...(member?.eventIds ?? [])]);
+const eventIds = ref(member?.eventIds ?? null);
 const mustVerify = ref(false);
-const { query, events } = useOrganizedEvents({ withCoHosted: true });
-const limit = computed(() => (isLimited.value && role.value !== "owner" ? eventIds.value : null));
+const limit = computed(() => (role.value === "owner" ? null : eventIds.value));
+const keepsKeys = computed(() => ["owner", "manager"].includes(role.value) && !limit.value);
 
 const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
@@ -45,9 +42,9 @@ const { errors, isSubmitting, submit } = useFormSubmit(
 );
 
 async function save(): Promise<void> {
-  const count = limit.value?.length ?? 1;
-  if (count >= 1 && count <= MAX_EVENTS) await submit();
-  else errors.value = { "": t("teams.chooseEvents", { max: MAX_EVENTS }) };
+  const problem = eventLimitError(limit.value);
+  if (problem) errors.value = { "": problem };
+  else await submit();
 }
 </script>
 
@@ -66,36 +63,16 @@ async function save(): Promise<void> {
     </FormField>
     <fieldset class="stack small">
       <legend>{{ t("teams.roleLabel") }}</legend>
-      <label v-for="option in ROLES" :key="option">
+      <ChoiceLabel v-for="option in ROLES" :key="option">
         <input v-model="role" type="radio" name="role" :value="option" />
         <span>
           <span class="strong">{{ roleName(option) }}</span>
           <span class="quiet small hint">{{ roleHint(option) }}</span>
         </span>
-      </label>
+      </ChoiceLabel>
     </fieldset>
-    <fieldset v-if="role !== 'owner'" class="stack small">
-      <legend>{{ t("workspace.events") }}</legend>
-      <label>
-        <input v-model="isLimited" type="radio" name="scope" :value="false" />
-        {{ t("teams.allEvents") }}
-      </label>
-      <label>
-        <input v-model="isLimited" type="radio" name="scope" :value="true" />
-        {{ t("teams.someEvents") }}
-      </label>
-      <QueryResult v-if="isLimited" :query="query">
-        <p class="quiet small">
-          {{ t(events.length ? "teams.limitHint" : "eventFilter.empty") }}
-        </p>
-        <div class="events stack small">
-          <label v-for="event in events" :key="event.eventId">
-            <input v-model="eventIds" type="checkbox" :value="event.eventId" />
-            {{ formatDay(event) }} · {{ event.title ?? t("event.untitled") }}
-          </label>
-        </div>
-      </QueryResult>
-    </fieldset>
+    <EventLimitField v-if="role !== 'owner'" v-model="eventIds" :hint="t('teams.limitHint')" />
+    <MemberKeysNotice v-if="member && !keepsKeys" :user-id="member.userId" />
     <VerifyEmail v-if="mustVerify" @retry="save" />
     <SubmitButton
       :label="t(member ? 'users.save' : 'teams.send')"
@@ -106,24 +83,7 @@ async function save(): Promise<void> {
 </template>
 
 <style scoped>
-fieldset label {
-  display: flex;
-  gap: var(--gap-small);
-  padding-block: 0.25rem;
-  cursor: pointer;
-}
-
-fieldset input {
-  flex: none;
-}
-
 .hint {
   display: block;
-}
-
-.events {
-  max-block-size: 14rem;
-  overflow-y: auto;
-  padding-inline: 0.25rem;
 }
 </style>

@@ -6,6 +6,7 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import AddedBy from "@/workspace/door/AddedBy.vue";
+import MemberKeysNotice from "@/workspace/integrations/keys/MemberKeysNotice.vue";
 import {
   decideAll,
   isPreselected,
@@ -54,6 +55,7 @@ const { mutate, isLoading } = useMutation({
   <form class="stack" @submit.prevent="isLoading || mutate()">
     <p v-if="member">{{ t("teams.removeHint", { name: member.name }) }}</p>
     <p v-if="member?.role === 'owner'">{{ t("leftovers.ownerHint") }}</p>
+    <MemberKeysNotice v-if="member" :user-id="member.userId" />
     <QueryResult v-slot="{ data }" :query="leftovers">
       <fieldset v-if="data.items.length" class="stack small">
         <legend class="strong">{{ t("leftovers.choose") }}</legend>
