@@ -70,7 +70,14 @@ async function save(): Promise<void> {
       :hint="t('apiKeys.nameHint')"
       :error="errors.name"
     >
-      <input v-bind="bind" v-model.trim="name" name="name" autocomplete="off" maxlength="60" required />
+      <input
+        v-bind="bind"
+        v-model.trim="name"
+        name="name"
+        autocomplete="off"
+        maxlength="60"
+        required
+      />
     </FormField>
     <fieldset>
       <legend>{{ t("apiKeys.permissions") }}</legend>
@@ -99,6 +106,10 @@ async function save(): Promise<void> {
       />
     </FormField>
     <p v-if="acting" class="quiet small">{{ t("apiKeys.memberHint") }}</p>
-    <SubmitButton :label="t('apiKeys.create')" :problem="errors['']" :is-submitting="isSubmitting" />
+    <SubmitButton
+      :label="t('apiKeys.create')"
+      :problem="errors['']"
+      :is-submitting="isSubmitting"
+    />
   </form>
 </template>

@@ -64,7 +64,7 @@ function permissionList({ permissions }: ApiKey): string {
             <div class="row apart">
               <p class="row small">
                 <span class="strong">{{ key.name }}</span>
-                <code class="quiet small">…{{ key.hint }}</code>
+                <code class="quiet small">{{ `…${key.hint}` }}</code>
                 <StatusBadge :tone="key.status === 'active' ? 'good' : 'bad'">
                   {{ t(`apiKeys.status.${key.status}`) }}
                 </StatusBadge>
