@@ -25,9 +25,9 @@ $(foreach option,LONG SMOKE SHORT RECORD APP NOSEED part do,$(if $(filter comman
 ##@ Local stack
 
 STACK_OPTIONS = $(if $(monitoring),--monitoring) \
-	$(foreach option,payments archive_seconds map_style map_dark_style map_origins geocoder geocoder_api,$(if $($(option)),--$(subst _,-,$(option)) '$($(option))'))
+	$(foreach option,payments branding archive_seconds map_style map_dark_style map_origins geocoder geocoder_api,$(if $($(option)),--$(subst _,-,$(option)) '$($(option))'))
 
-up: ## start the stack with demo data [no_seed=1] [payments=none|stripe] [monitoring=1] [archive_seconds=60] [map_style=URL] [geocoder=URL]
+up: ## start the stack with demo data [no_seed=1] [payments=none|stripe] [branding=FILE] [monitoring=1] [archive_seconds=60] [map_style=URL] [geocoder=URL]
 	@flock --nonblock Makefile true || echo 'Another `make up` is running. Waiting for its build to finish.'
 	@flock --close Makefile $(MAKE) --silent venv web
 	@$(BIN)/python -m local up $(if $(no_seed),--no-seed) $(STACK_OPTIONS)

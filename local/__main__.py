@@ -95,6 +95,7 @@ def _add_stack_options(parser: argparse.ArgumentParser) -> None:
     )
     for option, description in map_source.OPTIONS.items():
         parser.add_argument(f"--{option.replace('_', '-')}", default="", help=description)
+    parser.add_argument("--branding", default="", help="YAML file with the name, logo and colour")
     parser.add_argument("--monitoring", action="store_true", help="run Prometheus and Alertmanager")
     parser.add_argument(
         "--archive-seconds", type=int, default=0, help="back up continuously at this interval"

@@ -16,8 +16,10 @@ from rich.table import Table
 
 from eventonight_operator import reconcile as operator
 from eventonight_operator.cli import render
+from eventonight_operator.spec import Branding
 from local import (
     backup,
+    branding,
     conda,
     demo_administrator,
     demo_history,
@@ -79,6 +81,7 @@ def up(args: argparse.Namespace) -> int:
 
 def save_options(args: argparse.Namespace) -> None:
     """Save the options of `make up` for the supervisor and for later commands."""
+    branding.save_option(STATE, args.branding)
     payment_provider.save_option(STATE, args.payments or payment_provider.SIMULATED)
     map_source.save_options(STATE, vars(args))
     prometheus.save_option(STATE, enabled=args.monitoring)
@@ -112,6 +115,11 @@ def _check_same_choices(args: argparse.Namespace) -> None:
                 f"{name}: the stack is running with {value or 'none'}. "
                 "Run `make down` first, which preserves the data."
             )
+    if args.branding and branding.read(args.branding) != branding.spec_overrides(STATE):
+        raise ValueError(
+            "branding: the stack is running with another branding. "
+            "Run `make down` first, which preserves the data."
+        )
 
 
 def _wait_until_stopped(config: StackConfig) -> None:
@@ -526,7 +534,8 @@ def _seed_and_print_urls(config: StackConfig, *, seed: bool) -> int:
                 return result.returncode
         demo_history.run(config, journal)
         marker.touch()
-    console.print(f"\nEvenToNight runs at {base}")
+    name = (config.resource.spec.branding or Branding()).name
+    console.print(f"\n{name} runs at {base}")
     console.print(f"  demo accounts, API docs  {base}/dev")
     console.print(f"  caught mail              http://mail.{config.paths.host}/")
     if prometheus.is_enabled(config.paths.state):

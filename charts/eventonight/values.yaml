@@ -76,6 +76,15 @@ administrators: []
 # help locked-out users, but cannot moderate or move money.
 supportAgents: []
 
+# How the site presents itself. An empty value keeps the default. See docs/guides/branding.md.
+branding:
+  name: ""
+  logo: "" # base64-encoded PNG image of 512 by 512 pixels and at most 64 KiB
+  accentColor: "" # in quotes, for example "#e4007c"
+  defaultCity: ""
+  defaultLanguage: "" # defaults to the first of `languages`
+  languages: [] # defaults to all: en, it, de, es, fr
+
 # Legal texts by language (en, it, de, es, fr); see docs/install.md. A line that starts with "## " is
 # a heading, and a blank line separates paragraphs.
 legal:

@@ -111,7 +111,7 @@ def systems(resource: EvenToNight, secrets: SecretStore) -> list[System]:
     return [
         Mongo(spec.mongodb, secrets, namespace=resource.metadata.namespace),
         RabbitMQ(spec.messaging, spec.unsafe, secrets),
-        Keycloak(spec.identity, secrets),
+        Keycloak(spec.identity, secrets, branding=spec.branding),
     ]
 
 

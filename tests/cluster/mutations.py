@@ -11,6 +11,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Literal
 
+from cluster.resource_samples import BRANDING
+
 Document = dict[str, Any]
 # lasting: the site still sells, so any operation may follow.
 # disruptive: the operator can apply it, but it stops sales, updates or backups in the tests.
@@ -252,6 +254,7 @@ _LASTING: dict[str, Mapping[str, Any]] = {
         "abuseProtection/unansweredMessagesPerDay": 10,
         "abuseProtection/expensiveReadPercent": 50,
     },
+    "branding": {"branding": BRANDING},
     "legal": {"legal": {"contactEmail": "legal@example.org", "configMapName": "other-legal"}},
     "map": {
         "map": {
@@ -388,6 +391,7 @@ _UNSATISFIABLE: dict[str, Mapping[str, Any]] = {
     "unknown-password-policy": {f"{REALM}/passwordPolicy": "unknown(1)"},
 }
 _INVALID: dict[str, Mapping[str, Any]] = {
+    "default-language-not-offered": {"branding": {"defaultLanguage": "en", "languages": ["it"]}},
     "other-vhost": {"messaging/vhost": "other"},
     "other-realm": {f"{REALM}/name": "other"},
     "other-bucket": {"objectStore/bucket": "other"},

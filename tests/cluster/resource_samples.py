@@ -1,10 +1,13 @@
 """A sample EvenToNight resource, with lists of valid and invalid edits."""
 
+import base64
 import copy
+import io
 from pathlib import Path
 from typing import Any
 
 import yaml
+from PIL import Image
 
 ROOT = Path(__file__).parents[2]
 DOCUMENT = yaml.safe_load((ROOT / "manifests/local.yaml").read_text())
@@ -28,6 +31,23 @@ def scaled(*metrics: dict[str, Any]) -> dict[str, Any]:
     return {"name": "users", "port": 9000, "autoscaling": autoscaling}
 
 
+def logo(size: tuple[int, int] = (512, 512), image_format: str = "PNG") -> str:
+    """Return a base64-encoded image of one colour."""
+    content = io.BytesIO()
+    Image.new("RGB", size, "#e4007c").save(content, image_format)
+    return base64.b64encode(content.getvalue()).decode()
+
+
+# The name has the characters that need escaping in HTML and in Keycloak's messages.
+BRANDING: dict[str, Any] = {
+    "name": "L'Onda & Città",
+    "logo": logo(),
+    "accentColor": "#0B3D91",
+    "defaultCity": "Forlì",
+    "defaultLanguage": "it",
+    "languages": ["de", "it"],
+}
+
 _SET = DOCUMENT["spec"]["mongodb"]["replicaSets"][0]
 TWO_SETS = [
     {
@@ -46,6 +66,25 @@ MAIL = {"host": "smtp.example", "port": 587, "encryption": "StartTLS", "sender":
 
 INVALID_EDITS: list[tuple[str, Any, str]] = [
     ("spec/services/0/replicas", -1, "replicas"),
+    *(
+        ("spec/branding", {"name": name}, "branding.name")
+        for name in ("", " a", "a" * 41, "<b>", "a\nBcc: b@c", "$(MONGO_PASSWORD)", "{0}")
+    ),
+    *(
+        ("spec/branding", {"logo": text}, "logo must be a complete, base64-encoded PNG")
+        for text in (
+            base64.b64encode(b"<svg onload='alert(1)'/>").decode(),
+            logo(image_format="JPEG"),
+            logo((512, 256)),
+            logo()[:-40],
+            f"{logo()[:60]}$(HOST) {logo()[60:]}",
+        )
+    ),
+    ("spec/branding", {"accentColor": "red;}"}, "branding.accentColor"),
+    ("spec/branding", {"defaultCity": "$(HOST)"}, "branding.defaultCity"),
+    ("spec/branding", {"languages": ["pl"]}, "branding.languages"),
+    ("spec/branding", {"languages": ["it", "it"]}, "languages must be unique"),
+    ("spec/branding", {**BRANDING, "defaultLanguage": "en"}, "defaultLanguage must be one of"),
     ("spec/backup", {"repository": {"passwordSecretRef": {"name": "a"}}}, "exactly one of s3"),
     (
         "spec/backup",
@@ -368,6 +407,8 @@ INVALID_EDITS: list[tuple[str, Any, str]] = [
 # Unusual values that validation must accept.
 VALID_EDITS: list[tuple[str, Any]] = [
     ("spec/mongodb", _SHARDED),
+    ("spec/branding", BRANDING),
+    ("spec/branding", {"name": "夜", "defaultLanguage": "fr"}),
     ("spec/payments/fee", {"percent": "50.00"}),
     ("spec/payments", {"fee": {"fixed": {"JPY": "50"}}}),
     *[

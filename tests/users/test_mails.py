@@ -8,6 +8,7 @@ import httpx
 import pytest
 
 from client import PASSWORD, Client, Person, eventually, random_ip_header
+from eventonight_operator.spec import Branding
 from eventonight_operator.systems.keycloak.texts import HEADING, LOCALES, PAGE_TEXTS, texts
 from hostile.keycloak_admin import Keycloak
 from security.keycloak_pages import Browser
@@ -74,7 +75,7 @@ async def test_verification_email_uses_profile_language(product: Client, languag
         options: dict[str, Any] = {"headers": browser, "follow_redirects": True}
         return await product.gateway("GET", path, host="auth", **options)
 
-    assert texts(language[:2], None)[HEADING] in (await page(link)).text
+    assert texts(language[:2], None, Branding())[HEADING] in (await page(link)).text
     for broken in (link[:200], link.partition("key=")[0] + "key=abc"):
         error_page = await page(broken)
         assert (error_page.status_code, "EvenToNight</a>" in error_page.text) == (400, True)
@@ -102,7 +103,7 @@ async def test_first_mail_is_in_the_language_of_the_registration(
 
 @pytest.mark.parametrize("language", FORMAL)
 async def test_keycloak_pages_use_informal_pronouns(product: Client, language: str) -> None:
-    overrides = texts(language, None)
+    overrides = texts(language, None, Branding())
     assert [text for text in overrides.values() if re.search(FORMAL[language], text)] == []
     page = await Browser(product).start(language=language)
     assert PAGE_TEXTS[language]["loginAccountTitle"] in page.text

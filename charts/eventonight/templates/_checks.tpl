@@ -32,6 +32,19 @@
 {{- if and $v.payments.url (or (ne $v.payments.provider "simulated") (not $v.secrets.payments)) -}}
 {{- fail "payments.url is set: set payments.provider to simulated, and secrets.payments to the simulator's keys" -}}
 {{- end -}}
+{{- /* Helm applies the other objects of a release even if the API server rejects the resource. */}}
+{{- with $v.branding -}}
+{{- $logo := nospace (.logo | default "") -}}
+{{- if and $logo (not (hasPrefix "iVBORw0KGgoAAAANSUhEUgAAAgAAAAIA" $logo)) -}}
+{{- fail "branding.logo: expected a base64-encoded PNG image of 512 by 512 pixels" -}}
+{{- end -}}
+{{- if gt (len $logo) 87384 -}}
+{{- fail "branding.logo: expected at most 64 KiB" -}}
+{{- end -}}
+{{- if and .defaultLanguage .languages (not (has .defaultLanguage .languages)) -}}
+{{- fail "branding.defaultLanguage: expected one of branding.languages" -}}
+{{- end -}}
+{{- end -}}
 {{- if ne (empty $v.googleWallet.issuerId) (empty $v.secrets.googleWallet) -}}
 {{- fail "Google Wallet needs both googleWallet.issuerId and secrets.googleWallet, a Secret with key.json" -}}
 {{- end -}}

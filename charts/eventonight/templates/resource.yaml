@@ -160,6 +160,13 @@ spec:
   {{- /* The demo accounts have no verified email addresses, and no administrator approves them. */}}
   abuseProtection:
     {{- toYaml (mergeOverwrite (dict "requireVerifiedEmail" (not $v.seed.enabled) "requireSellerApproval" (not $v.seed.enabled)) (deepCopy $v.abuseProtection)) | nindent 4 }}
+  {{- $branding := dict }}
+  {{- range $key, $value := $v.branding }}{{ if $value }}{{ $_ := set $branding $key $value }}{{ end }}{{ end }}
+  {{- /* The base64 command wraps its output. */}}
+  {{- with $branding.logo }}{{ $_ := set $branding "logo" (nospace .) }}{{ end }}
+  {{- with $branding }}
+  branding: {{ toJson . }}
+  {{- end }}
   legal:
     configMapName: legal
     {{- with ($v.legal).contactEmail }}

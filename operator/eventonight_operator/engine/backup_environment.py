@@ -82,7 +82,9 @@ def restore_variables(
 
 def recover_variables(spec: Spec, *, namespace: str, orphaned_payments: str) -> list[Variable]:
     """Return the environment of ``services recover``, which has no SMTP or Redis settings."""
-    spec = replace(without_mail(spec), cache=None)
+    # The Job has the variables of every service, and so many copies of the logo would bloat it.
+    branding = spec.branding and replace(spec.branding, logo=None)
+    spec = replace(without_mail(spec), cache=None, branding=branding)
     variables = [Variable("RECOVERY_ORPHANED_PAYMENTS", orphaned_payments.lower())]
     for service in spec.services:
         if "host" in service.needs:

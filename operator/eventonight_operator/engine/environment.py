@@ -6,7 +6,9 @@ from urllib.parse import quote
 
 import msgspec
 
+from eventonight_operator.engine import colors
 from eventonight_operator.spec import (
+    Branding,
     Cache,
     Geocoder,
     MapSource,
@@ -93,6 +95,7 @@ def variables_for(
         *_database(spec, name, namespace),
         *_client(spec, name),
         *_abuse_protection(spec),
+        *(_branding(spec.branding) if spec.branding else ()),
         *(object_store_variables(spec) if "objectStore" in service.needs else ()),
         *(_mail(spec) if "mail" in service.needs else ()),
         *(_payments(spec) if "payments" in service.needs else ()),
@@ -277,7 +280,7 @@ def _mail(spec: Spec) -> list[Variable]:
         Variable("SMTP_BULK_CONNECTIONS", str(mail.connections.bulk)),
         Variable("SMTP_CAMPAIGN_CONNECTIONS", str(mail.connections.campaigns)),
         Variable("MAIL_SENDER", mail.sender),
-        Variable("MAIL_SENDER_NAME", mail.sender_name),
+        Variable("MAIL_SENDER_NAME", mail.display_name(spec.branding or Branding())),
         Variable("CAMPAIGN_EMAILS_PER_MINUTE", str(mail.campaigns.emails_per_minute)),
         *(Variable(name, address) for name, address in addresses.items() if address),
     ]
@@ -299,6 +302,19 @@ def _abuse_protection(spec: Spec) -> list[Variable]:
         Variable("UNANSWERED_MESSAGES_PER_DAY", str(limits.unanswered_messages_per_day)),
         Variable("EXPENSIVE_READ_PERCENT", str(limits.expensive_read_percent)),
     ]
+
+
+def _branding(branding: Branding) -> list[Variable]:
+    """Return the JSON that the services decode as `services.contracts.branding.Branding`."""
+    settings = {
+        "name": branding.name,
+        "logo": branding.logo or "",
+        "colors": colors.derive(branding.accent_color),
+        "default_city": branding.default_city or "",
+        "default_language": branding.fallback_language,
+        "languages": branding.offered_languages,
+    }
+    return [Variable("BRANDING", msgspec.json.encode(settings).decode())]
 
 
 def _seller_approval(spec: Spec) -> list[Variable]:

@@ -15,6 +15,8 @@ Verb = Literal["create", "update", "delete", "blocked", "waiting", "notice"]
 WRITE_VERBS = frozenset({"create", "update", "delete"})
 
 MASK = "(hidden)"
+# Changes appear in logs, events and the status, where a value such as the logo does not fit.
+MAX_SHOWN_CHARACTERS = 1_000
 SECRET_FIELDS = frozenset({"password", "secret", "values"})
 
 
@@ -102,4 +104,9 @@ def _change(field: str, old: Any, new: Any) -> str:
     if field in SECRET_FIELDS:
         old = MASK
         new = MASK
-    return f"{field}: {old} -> {new}"
+    return f"{field}: {_shortened(old)} -> {_shortened(new)}"
+
+
+def _shortened(value: Any) -> str:
+    text = str(value)
+    return text if len(text) <= MAX_SHOWN_CHARACTERS else f"{text[:MAX_SHOWN_CHARACTERS]}..."

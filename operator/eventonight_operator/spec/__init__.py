@@ -9,6 +9,7 @@ import yaml
 from msgspec import Meta, Struct, field
 
 from eventonight_operator.spec.backup import Backup, Restore
+from eventonight_operator.spec.branding import Branding
 from eventonight_operator.spec.identity import Client, Identity, Mail, Realm
 from eventonight_operator.spec.messaging import Messaging, Queue
 from eventonight_operator.spec.mongodb import Database, MongoDB, ReplicaSet
@@ -34,6 +35,7 @@ from eventonight_operator.spec.volumes import Volumes
 
 __all__ = [
     "AdoptionPolicy",
+    "Branding",
     "Cache",
     "Client",
     "Database",
@@ -379,6 +381,10 @@ class Spec(Camel, frozen=True, kw_only=True, rename="camel"):
     abuse_protection: Annotated[
         AbuseProtection, Meta(description="Limits on what one account can do.")
     ] = AbuseProtection()
+    branding: (
+        Annotated[Branding, Meta(description="Name, logo, colour, city and languages of the site.")]
+        | None
+    ) = None
     legal: Annotated[Legal, Meta(description="Legal texts and contact address.")] | None = None
     wallet: (
         Annotated[Wallet, Meta(description="Apple Wallet settings. If unset, passes are disabled.")]

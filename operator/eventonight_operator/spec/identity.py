@@ -4,6 +4,7 @@ from typing import Annotated, Literal
 
 from msgspec import Meta, field
 
+from eventonight_operator.spec.branding import DEFAULT_NAME, Branding
 from eventonight_operator.spec.value_types import (
     Camel,
     DeletionPolicy,
@@ -191,7 +192,9 @@ class Mail(Camel, frozen=True, kw_only=True, rename="camel"):
         | None
     ) = None
     sender: Annotated[EmailAddress, Meta(description="Sender email address.")]
-    sender_name: Annotated[Line, Meta(description="Sender display name.")] = "EvenToNight"
+    sender_name: Annotated[
+        Line, Meta(description="Sender display name. The default stands for branding.name.")
+    ] = DEFAULT_NAME
     connections: Annotated[
         MailConnections,
         Meta(description="Maximum SMTP connections of each notifications pod, by kind of email."),
@@ -199,6 +202,11 @@ class Mail(Camel, frozen=True, kw_only=True, rename="camel"):
     campaigns: Annotated[
         MailCampaigns, Meta(description="Rate and addresses of organizers' campaigns.")
     ] = MailCampaigns()
+
+    def display_name(self, branding: Branding) -> str:
+        """Return the name that recipients see as the sender."""
+        # The API server has stored the default in existing resources, so it cannot be unset.
+        return branding.name if self.sender_name == DEFAULT_NAME else self.sender_name
 
 
 class Realm(Camel, frozen=True, kw_only=True, rename="camel"):

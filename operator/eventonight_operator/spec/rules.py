@@ -5,6 +5,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from eventonight_operator.spec.backup import BACKUP_RULES
+from eventonight_operator.spec.branding import BRANDING_RULES
 from eventonight_operator.spec.payments import PAYMENT_RULES
 from eventonight_operator.spec.reserved_rules import RESERVED_RULES
 from eventonight_operator.spec.rule import Node, Rule
@@ -445,6 +446,7 @@ RULES: tuple[Rule, ...] = (
     *UPDATE_RULES,
     *BACKUP_RULES,
     *PAYMENT_RULES,
+    *BRANDING_RULES,
 )
 
 

@@ -19,7 +19,7 @@ from eventonight_operator.engine.inventory import entry, names
 from eventonight_operator.engine.ownership import OwnerMarker
 from eventonight_operator.engine.plan import Action, Fields, Key, Objects, diff
 from eventonight_operator.engine.secretstore import SecretStore, credentials, tls_context
-from eventonight_operator.spec import Client, Identity, reserved
+from eventonight_operator.spec import Branding, Client, Identity, reserved
 from eventonight_operator.systems.keycloak import (
     administrators,
     built_in,
@@ -80,15 +80,22 @@ class Keycloak:
         spec: The resource's ``identity`` section.
         secrets: The secret store.
         client_secrets: Coordinates client secret rotation. By default, changes apply immediately.
+        branding: The resource's ``branding`` section, if it has one.
     """
 
     name = NAME
     uses_markers = True
 
     def __init__(
-        self, spec: Identity, secrets: SecretStore, client_secrets: ClientSecrets | None = None
+        self,
+        spec: Identity,
+        secrets: SecretStore,
+        client_secrets: ClientSecrets | None = None,
+        *,
+        branding: Branding | None = None,
     ) -> None:
         self._spec = spec
+        self._branding = branding or Branding()
         self._secrets = secrets
         self._client_secrets = client_secrets or ClientSecrets(secrets)
         self._mail_login = realm.MailLogin(spec, secrets)
@@ -97,7 +104,7 @@ class Keycloak:
 
     async def desired(self) -> Objects:
         """Return all Keycloak objects that should exist according to the spec."""
-        return realm.desired(self._spec)
+        return realm.desired(self._spec, self._branding)
 
     async def observe(self) -> Objects:
         """Read the realm's managed settings and all of its roles and clients.

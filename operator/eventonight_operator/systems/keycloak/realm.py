@@ -1,6 +1,7 @@
 """Translates ``spec.identity`` into the desired Keycloak objects."""
 
 import hmac
+import html
 from collections.abc import Mapping
 from typing import Any
 
@@ -10,7 +11,7 @@ from eventonight_operator.engine.errors import ObjectRejectedError, SystemFaultE
 from eventonight_operator.engine.inventory import entry
 from eventonight_operator.engine.plan import Fields, Key, Objects
 from eventonight_operator.engine.secretstore import UNUSABLE, SecretStore, credentials
-from eventonight_operator.spec import Client, Identity, Mail, Realm
+from eventonight_operator.spec import Branding, Client, Identity, Mail, Realm
 from eventonight_operator.systems.keycloak import (
     built_in,
     clients,
@@ -26,10 +27,12 @@ from eventonight_operator.systems.keycloak.realm_defaults import (
     UNMANAGED,
     user_profile,
 )
-from eventonight_operator.systems.keycloak.texts import DEFAULT_LOCALE, LOCALES, texts
+from eventonight_operator.systems.keycloak.texts import LOCALES, texts
 
 NAME = "keycloak"
 SCOPE = "eventonight"
+# The web app serves the logo here.
+LOGO_PATH = "/icon-192.png"
 # All SMTP settings are managed, even those missing from the spec, because each of them could
 # redirect or expose emails and replies.
 SMTP = (
@@ -74,9 +77,9 @@ BYPASSING_ACTIONS = (
 AS_IN_SECRET = "as in its Secret"  # noqa: S105 - A placeholder, not a password.
 
 
-def desired(spec: Identity) -> Objects:
+def desired(spec: Identity, branding: Branding) -> Objects:
     """Return the desired Keycloak objects in creation order."""
-    objects: dict[Key, Fields] = {("realm", spec.realm.name): _realm_fields(spec.realm)}
+    objects: dict[Key, Fields] = {("realm", spec.realm.name): _realm_fields(spec.realm, branding)}
     objects |= {
         (executions.KIND, name): {"requirement": requirement}
         for name, requirement in executions.CHANGED.items()
@@ -107,7 +110,7 @@ def desired(spec: Identity) -> Objects:
     ):
         objects["required-action", alias] = {"enabled": enabled, "defaultAction": False}
     application_url = spec.realm.application_url
-    return objects | {("texts", locale): texts(locale, application_url) for locale in LOCALES}
+    return objects | {("texts", locale): texts(locale, application_url, branding) for locale in LOCALES}
 
 
 def _client_objects(client: Client, realm: Realm) -> dict[Key, Fields]:
@@ -124,15 +127,13 @@ def _client_objects(client: Client, realm: Realm) -> dict[Key, Fields]:
     }
 
 
-def _realm_fields(realm: Realm) -> dict[str, Any]:
+def _realm_fields(realm: Realm, branding: Branding) -> dict[str, Any]:
     return {
         **themes.declared(realm),
         "enabled": True,
-        "displayName": "EvenToNight",
-        # The page heading is the only link from the login page back to the web app.
-        "displayNameHtml": f'<a href="{realm.application_url}">EvenToNight</a>'
-        if realm.application_url
-        else "EvenToNight",
+        "displayName": branding.name,
+        "displayNameHtml": _heading(realm.application_url, branding),
+        "webAuthnPolicyRpEntityName": branding.name,
         "registrationAllowed": realm.registration_allowed,
         "resetPasswordAllowed": realm.reset_password_allowed,
         "loginWithEmailAllowed": True,
@@ -149,20 +150,30 @@ def _realm_fields(realm: Realm) -> dict[str, Any]:
         "ssoSessionIdleTimeout": realm.tokens.session_idle_timeout,
         "ssoSessionMaxLifespan": realm.tokens.session_max_lifespan,
         "internationalizationEnabled": True,
-        "supportedLocales": list(LOCALES),
-        "defaultLocale": DEFAULT_LOCALE,
+        "supportedLocales": branding.offered_languages,
+        "defaultLocale": branding.fallback_language,
         **DEFAULTS,
         **{f"browserSecurityHeaders.{key}": value for key, value in HEADERS.items()},
-        **_mail_fields(realm.mail),
+        **_mail_fields(realm.mail, branding),
     }
 
 
-def _mail_fields(mail: Mail | None) -> dict[str, str]:
+def _heading(application_url: str | None, branding: Branding) -> str:
+    """Return the HTML above Keycloak's pages, which is their only link back to the web app."""
+    name = html.escape(branding.name)
+    if application_url is None:
+        return name
+    logo_url = application_url.rstrip("/") + LOGO_PATH
+    logo = f'<img src="{logo_url}" alt="">' if branding.logo else ""
+    return f'<a href="{application_url}">{logo}{name}</a>'
+
+
+def _mail_fields(mail: Mail | None, branding: Branding) -> dict[str, str]:
     smtp = dict.fromkeys(SMTP, "")
     digest = ""
     if mail is not None:
         smtp |= {"host": mail.host, "port": str(mail.port)}
-        smtp |= {"from": mail.sender, "fromDisplayName": mail.sender_name}
+        smtp |= {"from": mail.sender, "fromDisplayName": mail.display_name(branding)}
         flag = {"StartTLS": "starttls", "TLS": "ssl"}.get(mail.encryption)
         smtp |= {flag: "true"} if flag else {}
     if mail is not None and mail.secret_ref is not None:

@@ -57,7 +57,6 @@ ONE_TIME_PASSWORDS: Final[Mapping[str, Any]] = {
     "otpPolicyCodeReusable": False,
 }
 PASSKEYS: Final[Mapping[str, Any]] = {
-    "webAuthnPolicyRpEntityName": "EvenToNight",
     # Keycloak resets the whole policy unless a request names the algorithms.
     "webAuthnPolicySignatureAlgorithms": ["ES256", "RS256"],
     "webAuthnPolicyRpId": "",

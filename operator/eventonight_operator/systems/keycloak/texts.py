@@ -2,18 +2,21 @@
 
 Keycloak words the password reset email as an administrator's request, although the user requested
 it. Some defaults also have grammar errors, such as "a EvenToNight account". `languages/` has the
-replacements. The operator cannot import the services' list of languages, so the realm offers every
-language that has a file there.
+replacements. The texts also carry the accent colours, which the themes cannot read elsewhere.
 
 The web app and emails address users informally (du, tu), but some of Keycloak's translations are
 formal. For those languages, `informal_pages/` replaces the texts of the pages that the realm can
 show, by Keycloak's message key.
 """
 
+import html
 import json
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, Final
+
+from eventonight_operator.engine import colors
+from eventonight_operator.spec import Branding
 
 
 def _load(directory: str) -> dict[str, Any]:
@@ -30,7 +33,6 @@ def _page_texts(translations: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-DEFAULT_LOCALE = "en"
 TRANSLATIONS: Final[Mapping[str, Mapping[str, Mapping[str, str]]]] = _load("languages")
 LOCALES: Final = tuple(TRANSLATIONS)
 PAGE_TEXTS: Final[Mapping[str, Mapping[str, str]]] = {
@@ -52,22 +54,27 @@ HEADINGS: Final = (
 HEADING: Final = "Email"
 
 
-def texts(locale: str, application_url: str | None) -> Mapping[str, str]:
+def texts(locale: str, application_url: str | None, branding: Branding) -> Mapping[str, str]:
     """Return the realm's localization overrides for one language.
 
     Args:
         locale: One of `LOCALES`.
         application_url: URL of the web app that error pages link back to.
+        branding: Provides the site's name and accent colour.
     """
     # Emails use Java MessageFormat syntax, in which apostrophes are doubled.
     email = {key: text.replace("'", "''") for key, text in TRANSLATIONS[locale]["email"].items()}
     page = _page_texts(TRANSLATIONS[locale]["page"])
-    link = f' <a href="{application_url}">{page["back"]}</a>' if application_url else ""
+    back = html.escape(page["back"].format_map(_page_texts({"site": branding.name})))
+    link = f' <a href="{application_url}">{back}</a>' if application_url else ""
+    accent = colors.derive(branding.accent_color)
     return {
         **PAGE_TEXTS.get(locale, {}),
         **_mail("emailVerification", email["verification"], email, expiry="{3}"),
         **_mail("passwordReset", email["password-reset"], email, expiry="{3}"),
-        "executeActionsSubject": email["password-reset-subject"],
+        "executeActionsSubject": email["password-reset-subject"].format(
+            site=branding.name.replace("'", "''")
+        ),
         **_mail("executeActions", email["password-reset"], email, expiry="{4}"),
         # The email theme's templates use these texts instead of the HTML bodies above.
         "verificationIntroduction": email["verification"].format(site="{0}"),
@@ -77,6 +84,10 @@ def texts(locale: str, application_url: str | None) -> Mapping[str, str]:
         **dict.fromkeys(DEAD_LINKS, page["dead-link"] + link),
         **dict.fromkeys(HEADINGS, HEADING),
         HEADING: page["verification-heading"],
+        "accentFill": accent.fill,
+        "accentOnFill": accent.on_fill,
+        "accentOnLight": accent.on_light,
+        "accentOnDark": accent.on_dark,
     }
 
 
