@@ -88,6 +88,7 @@ nav:
           - guides/change-your-email.md
       - Platform engineers:
           - install.md
+          - guides/branding.md
           - guides/go-live-with-stripe.md
           - guides/administrators.md
           - guides/gitops.md
@@ -139,6 +140,7 @@ nav:
           - lifecycle/audience.md
           - lifecycle/barred-list.md
           - lifecycle/box-office.md
+          - lifecycle/branding.md
           - lifecycle/campaigns.md
           - lifecycle/catalog.md
           - lifecycle/checkout.md

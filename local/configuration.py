@@ -44,7 +44,9 @@ def load(
     stack_ports = port_table.load() if ports is None else ports
     document = yaml.safe_load(manifest.read_text(encoding="utf-8"))
     document["spec"] |= payments.spec_overrides(state) | map_source.spec_overrides(state)
-    document["spec"] |= prometheus.spec_overrides(state, stack_ports) | branding.spec_overrides(state)
+    document["spec"] |= prometheus.spec_overrides(state, stack_ports) | branding.spec_overrides(
+        state
+    )
     # Validate first, so a missing field raises a clear error instead of a KeyError below.
     spec.decode(document)
     resource = spec.decode(with_local_ports(document, stack_ports))

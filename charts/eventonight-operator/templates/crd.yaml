@@ -4576,7 +4576,7 @@ spec:
                             maxLength: 254
                             pattern: ^[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*$
                           senderName:
-                            description: Sender display name.
+                            description: Sender display name. The default stands for branding.name.
                             type: string
                             maxLength: 255
                             pattern: ^[^\x00-\x1f\x7f]*$
@@ -5387,6 +5387,67 @@ spec:
                   conversationsPerHour: 20
                   unansweredMessagesPerDay: 30
                   expensiveReadPercent: 20
+              branding:
+                description: How the site presents itself in pages, emails, PDFs and wallet passes.
+                type: object
+                properties:
+                  name:
+                    description: Name of the site, without angle brackets, braces, double quotes, dollar
+                      signs or backslashes.
+                    type: string
+                    maxLength: 40
+                    pattern: ^[^ \x00-\x1f\x7f<>"{}$\\]([^\x00-\x1f\x7f<>"{}$\\]*[^ \x00-\x1f\x7f<>"{}$\\])?$
+                    default: EvenToNight
+                  logo:
+                    description: Base64-encoded PNG image of 512 by 512 pixels and at most 64 KiB. If
+                      unset, the built-in logo is used.
+                    type: string
+                    maxLength: 87384
+                  accentColor:
+                    description: 'Colour of buttons and links, such as #e4007c. It is made lighter or
+                      darker where its contrast would be too low. If unset, it is amber.'
+                    type: string
+                    maxLength: 7
+                    pattern: ^#[0-9A-Fa-f]{6}$
+                  defaultCity:
+                    description: City that is selected on a first visit. If unset, all cities are shown.
+                    type: string
+                    maxLength: 100
+                    pattern: ^[^ \x00-\x1f\x7f<>"{}$\\]([^\x00-\x1f\x7f<>"{}$\\]*[^ \x00-\x1f\x7f<>"{}$\\])?$
+                  defaultLanguage:
+                    description: Language for visitors who prefer none of the offered languages. Defaults
+                      to the first of languages.
+                    enum:
+                    - de
+                    - en
+                    - es
+                    - fr
+                    - it
+                    type: string
+                  languages:
+                    description: Languages that users can choose. If empty, all are offered.
+                    type: array
+                    items:
+                      enum:
+                      - de
+                      - en
+                      - es
+                      - fr
+                      - it
+                      type: string
+                    maxItems: 5
+                    default: []
+                    x-kubernetes-list-type: atomic
+                x-kubernetes-validations:
+                - rule: '!has(self.logo) || (self.logo.startsWith(''iVBORw0KGgoAAAANSUhEUgAAAgAAAAIA'')
+                    && (self.logo.endsWith(''AAAElFTkSuQmCC'') || self.logo.endsWith(''AAAABJRU5ErkJggg=='')
+                    || self.logo.endsWith(''AAAASUVORK5CYII='')) && self.logo.matches(''^[A-Za-z0-9+/]+=*$''))'
+                  message: logo must be a complete, base64-encoded PNG image of 512 by 512 pixels
+                - rule: self.languages.all(a, self.languages.exists_one(b, a == b))
+                  message: languages must be unique
+                - rule: '!has(self.defaultLanguage) || size(self.languages) == 0 || self.defaultLanguage
+                    in self.languages'
+                  message: defaultLanguage must be one of languages
               legal:
                 description: The installation's legal texts and contact address.
                 type: object

@@ -61,7 +61,10 @@ class Installation:
         self.volumes = VolumeClaims(spec.volumes, kube)
         self.broker = RabbitMQ(spec.messaging, spec.unsafe, self.secrets, pods=pods)
         self.keycloak = Keycloak(
-            spec.identity, self.secrets, ClientSecrets(self.secrets, self.secrets, pods), branding=spec.branding
+            spec.identity,
+            self.secrets,
+            ClientSecrets(self.secrets, self.secrets, pods),
+            branding=spec.branding,
         )
         self._administrators = ServerAdministrators(
             spec, self.secrets, database=self.database, broker=self.broker, keycloak=self.keycloak

@@ -1,6 +1,8 @@
 """Tests that security-relevant manual changes to the Keycloak realm are repaired or reported."""
 
 import base64
+import email.policy
+import html
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from contextlib import suppress
@@ -13,13 +15,15 @@ import msgspec
 import pytest
 from joserfc.jwk import RSAKey
 
+from cluster.resource_samples import BRANDING
+from eventonight_operator.engine import colors
 from eventonight_operator.engine.fencing import FENCE, LeadershipLostError
 from eventonight_operator.engine.inventory import InMemoryInventory
 from eventonight_operator.engine.ownership import Ownership
 from eventonight_operator.engine.secretstore import SecretStore
 from eventonight_operator.reconcile import Outcome, ReconcileContext, attempt
 from eventonight_operator.runtime import ca_bundles
-from eventonight_operator.spec import Client, Mail
+from eventonight_operator.spec import Branding, Client, Mail
 from eventonight_operator.spec.value_types import SecretRef
 from eventonight_operator.systems.keycloak import Keycloak
 from eventonight_operator.systems.keycloak.api import Admin, ExistsError
@@ -815,6 +819,60 @@ async def test_theme_is_reset_only_if_the_spec_had_named_it(servers: Servers, re
     await run_pass(servers)
     assert not (await realm.read("")).get("accountTheme")
     assert await pending_actions(servers) == []
+
+
+async def test_branding_reaches_login_page_and_email_until_it_is_removed(
+    servers: Servers, realm: Admin
+) -> None:
+    identity = servers.setup.resource.spec.identity
+    branding = msgspec.convert(BRANDING, Branding)
+    accent = colors.derive(branding.accent_color)
+
+    async def login_page() -> str:
+        url = f"{identity.keycloak.url}/realms/{identity.realm.name}/login-actions/action-token"
+        async with httpx.AsyncClient(timeout=60) as client:
+            page = await client.get(url, params={"key": "a"}, headers={"Accept-Language": "en"})
+        return html.unescape(page.text)
+
+    async with mail_server() as (port, received):
+        secrets = WithMail(servers.setup.paths.secrets)
+        secrets.login = dict(zip(("username", "password"), LOGIN, strict=True))
+        mail = Mail(
+            host="127.0.0.1", port=port, sender="a@b.example", secret_ref=SecretRef(name="smtp")
+        )
+        declared = msgspec.structs.replace(identity.realm, mail=mail)
+        branded = Keycloak(
+            msgspec.structs.replace(identity, realm=declared), secrets, branding=branding
+        )
+        await attempt(branded, ReconcileContext(InMemoryInventory(), OWNER))
+        repeated = await attempt(branded, ReconcileContext(InMemoryInventory(), OWNER))
+        page = await login_page()
+        person = {"username": "branded", "email": "e@f.example", "enabled": True}
+        await create_if_missing(realm, "users", person)
+        (user,) = await realm.read("users", username="branded", exact="true")
+        await realm.call("PUT", f"users/{user['id']}/execute-actions-email", ["UPDATE_PASSWORD"])
+        await realm.call("DELETE", f"users/{user['id']}")
+    await run_pass(servers)
+
+    assert repeated.done == repeated.remaining == ()
+    assert 'lang="it"' in page
+    assert "Torna a L\N{RIGHT SINGLE QUOTATION MARK}Onda & Città</a>" in page
+    assert re.search(r'<img src="[^"]+/icon-192.png"[^>]*>L\'Onda & Città</a>', page)
+    assert f"--lamp: {accent.fill};" in page
+    (envelope,) = received
+    message = email.message_from_bytes(
+        envelope.original_content or b"", policy=email.policy.default
+    )
+    body = html.unescape("".join(part.get_content() for part in message.iter_parts()))
+    assert message["From"].addresses[0].display_name == branding.name
+    assert message["Subject"] == f"Reimposta la tua password di {branding.name}"
+    assert f">{branding.name}<" in body
+    assert f"background-color:{accent.fill}" in body
+    assert "EvenToNight" not in page + body
+    restored = await login_page()
+    assert "Back to EvenToNight" in restored
+    assert f"--lamp: {colors.Colors().fill};" in restored
+    assert "icon-192" not in restored
 
 
 async def test_user_conflicting_with_service_account_is_reported(

@@ -110,7 +110,9 @@ def desired(spec: Identity, branding: Branding) -> Objects:
     ):
         objects["required-action", alias] = {"enabled": enabled, "defaultAction": False}
     application_url = spec.realm.application_url
-    return objects | {("texts", locale): texts(locale, application_url, branding) for locale in LOCALES}
+    return objects | {
+        ("texts", locale): texts(locale, application_url, branding) for locale in LOCALES
+    }
 
 
 def _client_objects(client: Client, realm: Realm) -> dict[Key, Fields]:
