@@ -190,6 +190,7 @@ nav:
           - metrics.md
           - versions.md
           - browsers.md
+          - branding-reference.md
           - ticket-codes.md
           - door-protocol.md
           - synthetic-journey.md

@@ -19,9 +19,11 @@ from asgi_server import AsgiServer
 from client import Client, Person, eventually
 from in_process.backend import Backend, running
 from moderation.administrators import administrator
+from own_branding import BRANDING
 from scene import Scene
 from servers import Servers
 from services import catalogue
+from services.contracts.branding import Branding, activate_branding
 from services.events.storage import events as event_storage
 from services.kit.storage.mongo import Mongo
 
@@ -63,6 +65,14 @@ SEARCH_TIMEOUT_SECONDS = 30.0
 def pytest_collection_finish() -> None:
     """Exclude collected tests from garbage collection, which would pause a test for 0.4 s."""
     gc.freeze()
+
+
+@pytest.fixture
+def own_branding() -> Iterator[None]:
+    """Activate a branding in this process in which every setting differs from the default."""
+    activate_branding(BRANDING)
+    yield
+    activate_branding(Branding())
 
 
 @pytest.fixture(scope="session", autouse=True)

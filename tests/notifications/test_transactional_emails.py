@@ -368,7 +368,7 @@ def test_organizer_message_is_quoted_and_followed_by_footer(language: str) -> No
     metadata = {"eventId": "e", "creatorId": "club", "creatorName": "Club", "text": "Hi\n\nBye"}
     item = templates.Item("i", "organizer-message", metadata)
     content = templates.transactional_email(item, language, "http://app/")
-    footer = TEXTS[language]["organizer-message.footer"]
+    footer = TEXTS.translate(language, "organizer-message.footer")
     assert footer in content.text.partition("> Hi\n>\n> Bye\n\n")[2]
     assert ">Bye</p></blockquote>" in content.html
     assert f"http://app/{language}/users/club" in content.text

@@ -75,7 +75,6 @@ header {
   display: flex;
   align-items: center;
   gap: 0.5rem;
-  min-inline-size: 0;
   min-block-size: 2.75rem;
   color: var(--ink);
   font: 700 var(--step-1) / 1 var(--display);
@@ -85,15 +84,12 @@ header {
 
 /* A long name is cut off, so that it cannot push the menus off the screen. */
 .name span {
-  overflow: clip visible;
-  min-inline-size: 0;
+  overflow: hidden;
+  max-inline-size: 28vw;
+  padding: 0.25rem;
+  margin: -0.25rem;
   text-overflow: ellipsis;
   white-space: nowrap;
-}
-
-.name :is(img, svg),
-header > div {
-  flex: none;
 }
 
 .name path {
@@ -123,6 +119,10 @@ nav :is(.router-link-active, .current) {
 }
 
 @media (width < 48rem) {
+  .name span {
+    max-inline-size: max(8rem, 100vw - 13.5rem);
+  }
+
   nav {
     display: none;
   }

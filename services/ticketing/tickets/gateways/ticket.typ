@@ -50,7 +50,9 @@
   block(width: 100%, stroke: 0.8pt + night, radius: 4mm, {
     block(width: 100%, fill: night, radius: (top: 4mm), inset: (x: 8mm, y: 5.5mm), {
       if sys.inputs.logo != "" {
-        box(height: 9pt, pdf.artifact(move(dy: 4.5pt - 4mm, box(height: 8mm, image(bytes(sys.inputs.logo), format: "svg", height: 8mm)))))
+        // The logo is placed out of the flow, so that the header keeps its height.
+        let logo = image(bytes(sys.inputs.logo), format: "svg", width: 8mm, height: 8mm)
+        box(width: 8mm, height: 9pt, place(horizon, pdf.artifact(logo)))
         h(3mm)
       }
       text(size: 13pt, weight: "bold", fill: rgb(data.accent), data.site)
