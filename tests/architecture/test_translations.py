@@ -87,6 +87,6 @@ def test_informal_keycloak_pages_have_same_placeholders() -> None:
         assert other == first
 
 
-def test_chart_accepts_legal_texts_in_every_language() -> None:
+def test_chart_accepts_every_language() -> None:
     schema = json.loads((ROOT / "charts/eventonight/values.schema.json").read_text())
-    assert set(schema["definitions"]["legalText"]["propertyNames"]["enum"]) == set(LANGUAGES)
+    assert set(schema["definitions"]["language"]["enum"]) == set(LANGUAGES)

@@ -1,6 +1,5 @@
 """The chart's branding values."""
 
-import json
 import textwrap
 
 import pytest
@@ -8,7 +7,6 @@ import pytest
 from charts.test_backup_values import valid_spec
 from cluster import helm
 from cluster.resource_samples import BRANDING, logo
-from eventonight_operator.spec.branding import LANGUAGES
 
 pytestmark = pytest.mark.charts
 
@@ -20,11 +18,6 @@ def test_default_values_declare_no_branding() -> None:
 def test_branding_with_wrapped_logo_reaches_the_resource() -> None:
     wrapped = textwrap.fill(BRANDING["logo"], 76) + "\n"
     assert valid_spec(helm.render(branding={**BRANDING, "logo": wrapped}))["branding"] == BRANDING
-
-
-def test_values_schema_has_the_languages_of_the_resource() -> None:
-    schema = json.loads((helm.CHART / "values.schema.json").read_text())
-    assert schema["definitions"]["language"]["enum"] == list(LANGUAGES)
 
 
 @pytest.mark.parametrize(
