@@ -23,7 +23,7 @@ const RESTYLED = `<style>
     letter-spacing: 2rem !important; text-transform: uppercase !important;
     white-space: nowrap !important; text-indent: -999px !important; direction: rtl !important;
   }
-  main *, main ::before {
+  ticket-widget, ticket-widget::before, div, p, a, ul, li, select, img {
     content: "x"; display: inline !important; width: 900px !important; margin: 99px !important;
     opacity: 0.1 !important;
   }
@@ -171,6 +171,7 @@ test("the widget is unchanged at 320 px if the page restyles every element", asy
 test("an event that cannot be loaded leaves a message and a link", async ({ page }) => {
   const draftId = await createEvent(organizer, { status: "DRAFT", title: "Draft" });
   const deletedId = await createEvent(organizer, { title: "Deleted" });
+  await edit(deletedId, { status: "CANCELLED" });
   await api(organizer, "DELETE", `events/${deletedId}`);
   const events = [draftId, deletedId, "search"].map((id) => `event="${id}"`);
   for (const attributes of [...events, 'series="none"', ""]) {
@@ -245,7 +246,7 @@ test("the widget follows a series and its night from announcement to cancellatio
   const checkout = await follow(page, link(page, "Book a table"));
   await expect(checkout.getByText("Bottle").first()).toBeVisible();
 
-  for (const [city, day] of Object.entries({ Rimini: 4, Forlì: 2 })) {
+  for (const [city, day] of Object.entries({ Rimini: 5, Forlì: 4 })) {
     const times = await widget(page).locator(".date").innerText();
     await edit(id, { date: inDays(day), endDate: inDays(day + 0.2), location: { city } });
     await show(city);

@@ -45,7 +45,7 @@ function renderType(type: TicketType, quantityField: Child): Child {
     paragraph(price),
     paragraph(includesFee(type) && t("prices.includesFee"), "quiet"),
     paragraph(type.description, "quiet"),
-    ...offerNotes(type).map((note) => paragraph(note, "quiet")),
+    ...offerNotes(type).map((note) => paragraph(note, maxQuantity(type) ? "quiet" : "notice")),
   );
   return h("li", { class: "row" }, text, quantityField);
 }

@@ -28,7 +28,7 @@ const attributes = computed(() => ({
 const html = computed(() => snippet(location.origin, attributes.value, t("ticketing.title")));
 
 const Preview = () =>
-  h("ticket-widget", { key: html.value, ...attributes.value }, t("widget.loading"));
+  h("ticket-widget", { key: html.value, ...attributes.value }, h("p", t("widget.loading")));
 if (!customElements.get("ticket-widget")) {
   const script = document.createElement("script");
   document.head.append(Object.assign(script, { type: "module", src: SCRIPT_PATH }));
