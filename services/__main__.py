@@ -158,6 +158,13 @@ async def bank_refund(args: argparse.Namespace) -> None:
         raise SystemExit(2) from error
 
 
+async def rollback(args: argparse.Namespace) -> None:
+    """Check or unblock the rollback to release 0.2.0. Exit with status 1 if it is blocked."""
+    ticketing = importlib.import_module("services.ticketing.__main__")
+    if not await ticketing.check_rollback(_ticketing_url(), unblock=args.action == "unblock"):
+        raise SystemExit(1)
+
+
 async def rehearse(args: argparse.Namespace) -> None:
     """Make each Stripe call with a test key. Exit with status 1 if a check fails."""
     # The results include every error, and some checks provoke one.
@@ -321,6 +328,9 @@ def _parser() -> argparse.ArgumentParser:
     _add_rehearsal_options(
         commands.add_parser("rehearse", help="try each Stripe call (needs PAYMENTS_SECRET_KEY)")
     )
+    rollback_parser = commands.add_parser("rollback", help="check or unblock a rollback to 0.2.0")
+    rollback_parser.add_argument("action", choices=("check", "unblock"))
+    rollback_parser.set_defaults(handler=rollback)
     keys_parser = commands.add_parser("replace-keys", help="replace a service's leaked keys")
     keys_parser.add_argument("kind", choices=("shared", "tickets"))
     keys_parser.set_defaults(handler=replace_keys)

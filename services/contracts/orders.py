@@ -8,6 +8,8 @@ from services.contracts.guest_buyers import GuestBuyerContact
 HAS_ORDERS_PATH = "/internal/events/{event_id}/has-orders"
 # Responds with a JSON boolean: whether a ticket of the event has been checked in.
 HAS_CHECK_INS_PATH = "/internal/events/{event_id}/has-check-ins"
+# Responds with 204 once no ticketing pod of release 0.2.0 runs or can start (ADR 148).
+FINALIZE_UPGRADE_PATH = "/internal/upgrade/finalization"
 # Only release 0.2.0 calls the next two routes, during an upgrade (ADR 61).
 # Responds with the valid tickets of an order as a PDF, or with 404 if there are none.
 TICKETS_PDF_PATH = "/internal/orders/{order_id}/pdf"

@@ -31,6 +31,7 @@ from services.ticketing.core.storage.allotments import MongoAllotments
 from services.ticketing.core.storage.ledger import MongoLedger
 from services.ticketing.core.storage.orders import MongoOrders
 from services.ticketing.core.storage.ticket_types import MongoTicketTypes
+from services.ticketing.core.storage.upgrade import MongoUpgrade
 from services.ticketing.core.wiring import build_core
 from services.ticketing.payments.application.lost_orders import LostOrderUseCases
 from services.ticketing.payments.storage.lost_orders import MongoLostOrders
@@ -61,6 +62,23 @@ async def statement(mongo_url: str, event_id: str) -> ConsistencyReport:
 async def replace_ticket_keys(database: Mongo) -> list[str]:
     """Replace the keys that sign tickets, and return their IDs."""
     return await TicketKeys(database).replace_all()
+
+
+async def check_rollback(mongo_url: str, *, unblock: bool) -> bool:
+    """Print and return whether release 0.2.0 can start. With `unblock`, first allow it."""
+    database = Mongo(mongo_url, service="rollback")
+    repository = MongoUpgrade(database)
+    try:
+        if unblock:
+            await repository.remove_block()
+        block = await repository.get_block()
+    finally:
+        await database.close()
+    if block is None:
+        sys.stdout.write("release 0.2.0 can start\n")
+        return True
+    sys.stdout.write(f"release 0.2.0 is blocked since {instant_text(block.since)}: {block.cause}\n")
+    return False
 
 
 async def print_orphaned_payments(mongo_url: str, *, refund: bool) -> None:

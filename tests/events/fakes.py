@@ -253,6 +253,9 @@ class Orders:
     async def exist(self, event_id: str) -> bool:
         return event_id in self.event_ids
 
+    async def finalize_upgrade(self) -> None:
+        pass
+
 
 class PosterAccess:
     def __init__(self) -> None:

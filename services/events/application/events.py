@@ -348,6 +348,8 @@ class EventUseCases:
         held_until = await self._invitation_hold(caller, current, preview)
         if (causes_refunds or held_until) and not may_delay:
             caller.check_step_up()
+        if rescheduling.may_allow_withdrawal(current, preview) and await self._has_orders(current):
+            await self.orders.finalize_upgrade()
 
         async def work() -> None:
             old = await self._get_editable(caller, event_id)

@@ -96,6 +96,10 @@ class Orders(Protocol):
         """Return whether a ticket of an event has been checked in. Raises like `exist`."""
         ...
 
+    async def finalize_upgrade(self) -> None:
+        """Ensure that no ticketing pod of release 0.2.0 runs or can start. Raises like `exist`."""
+        ...
+
     async def exist(self, event_id: str) -> bool:
         """Return whether tickets of an event are held or were ever sold.
 

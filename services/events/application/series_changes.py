@@ -83,6 +83,13 @@ class NightEffect:
         return is_stricter or Field.LOCATION in self.changed
 
     @property
+    def may_allow_withdrawal(self) -> bool:
+        """Whether the night has buyers, and its date, place or entry rules change."""
+        if not self.has_orders or self.after is None:
+            return False
+        return rescheduling.may_allow_withdrawal(self.before, self.after)
+
+    @property
     def is_visible(self) -> bool:
         """Whether the organizer would notice the effect."""
         if self.after is None or self.changed or self.kept or self.tickets or self.blocked_by:
@@ -154,6 +161,8 @@ class SeriesChanges:
         if is_dry_run:
             return effects
         await self._check_invitations(caller, effects)
+        if any(night.may_allow_withdrawal for night in effects.nights):
+            await self.event_use_cases.orders.finalize_upgrade()
         if effects.source is not None:
             await self._take_from(series, effects.source, effects.fields)
         # The plan must not change its fields now that the series has the poster and the tickets.
@@ -341,7 +350,11 @@ class SeriesChanges:
             ForbiddenError: the series is not the caller's.
             ConflictError: the night awaits no such decision, or another night is on its new date.
             InvalidError: the move violates a limit of events with orders.
+            UnavailableError: the night would move, and the ticketing service is unavailable.
         """
+        if move:
+            await get_own(self.series, caller, series_id)
+            await self.event_use_cases.orders.finalize_upgrade()
 
         async def work() -> None:
             series = await get_own(self.series, caller, series_id)

@@ -75,6 +75,13 @@ def track_restriction(event: Event, changed: Event, now: datetime) -> Event:
     return changed
 
 
+def may_allow_withdrawal(event: Event, changed: Event) -> bool:
+    """Return whether an edit can be a move or a stricter entry rule. Ticketing decides which is."""
+    is_published = event.status is changed.status is Status.PUBLISHED
+    fields = ("date", "time_zone", "location", "restricted_at")
+    return is_published and any(getattr(event, name) != getattr(changed, name) for name in fields)
+
+
 def _violation(field: str, change: str) -> InvalidError:
     message = f"{field}: an event with orders cannot be {change}; cancel it instead"
     return InvalidError(message, code="event-has-orders", field=field)

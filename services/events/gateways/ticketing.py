@@ -6,7 +6,7 @@ import httpx
 import msgspec
 
 from services.contracts.errors import UnavailableError
-from services.contracts.orders import HAS_CHECK_INS_PATH, HAS_ORDERS_PATH
+from services.contracts.orders import FINALIZE_UPGRADE_PATH, HAS_CHECK_INS_PATH, HAS_ORDERS_PATH
 from services.kit.identity.service_tokens import ServiceTokens
 
 TIMEOUT_SECONDS = 5.0
@@ -59,6 +59,21 @@ class HttpOrders:
     async def has_check_ins(self, event_id: str) -> bool:
         """Return whether a ticket of an event has been checked in. Raises like `exist`."""
         return await self._get_flag(HAS_CHECK_INS_PATH.format(event_id=event_id))
+
+    async def finalize_upgrade(self) -> None:
+        """Ensure that no ticketing pod of release 0.2.0 runs or can start (ADR 148).
+
+        Raises:
+            UnavailableError: such a pod is running, or the ticketing service is unavailable.
+        """
+        url = self.base_url.rstrip("/") + FINALIZE_UPGRADE_PATH
+        try:
+            # A pod of release 0.2.0 responds with 404.
+            response = await self.client.post(url, auth=self.tokens, timeout=TIMEOUT_SECONDS)
+            response.raise_for_status()
+        except httpx.HTTPError as error:
+            message = "this change of an event with orders is not possible right now: try again"
+            raise UnavailableError(message) from error
 
     async def _get_flag(self, path: str) -> bool:
         url = self.base_url.rstrip("/") + path

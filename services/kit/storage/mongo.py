@@ -19,6 +19,7 @@ from pymongo import AsyncMongoClient, IndexModel, UpdateOne, errors
 from pymongo.asynchronous.client_session import AsyncClientSession
 from pymongo.asynchronous.collection import AsyncCollection
 from pymongo.asynchronous.database import AsyncDatabase
+from pymongo.driver_info import DriverInfo
 from pymongo.monitoring import CommandListener
 from pymongo.read_concern import ReadConcern
 from pymongo.write_concern import WriteConcern
@@ -36,6 +37,8 @@ T = TypeVar("T")
 Key = TypeVar("Key")
 Result = TypeVar("Result")
 
+# Distinguishes the connections of this release from those of release 0.2.0 (ADR 148).
+DRIVER_NAME = "eventonight"
 OPERATION_MS = 5_000
 TRANSACTION_SECONDS = 7.0
 # The part of the transaction timeout reserved for the commit, whose outcome is unknown on timeout.
@@ -375,6 +378,7 @@ class Mongo:
         self._client: AsyncMongoClient[Document] = AsyncMongoClient(
             url,
             appname=service,
+            driver=DriverInfo(DRIVER_NAME),
             tz_aware=True,
             maxPoolSize=POOL_SIZE,
             serverSelectionTimeoutMS=SELECTION_MS,

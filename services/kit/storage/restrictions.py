@@ -16,6 +16,8 @@ from services.kit.storage.mongo import Mongo
 COLLECTION = "restrictions"
 # The ID of the document that changes with every restriction, so that a poll reads only that one.
 REVISION = "revision"
+# The ID of the document that prevents release 0.2.0 from starting (ADR 148).
+ROLLBACK_BLOCK = "rollback"
 POLL_SECONDS = 1.0
 INDEXES: mongo.Indexes = {COLLECTION: [IndexModel("isActive")]}
 
@@ -63,7 +65,8 @@ class MongoRestrictions:
             revision = await self._rows.find_one({"_id": REVISION})
             if revision is None or revision["value"] == self._revision:
                 return
-            rows = await self._rows.find({"isActive": True}).to_list()
+            query = {"isActive": True, "_id": {"$ne": ROLLBACK_BLOCK}}
+            rows = await self._rows.find(query).to_list()
             self.active = ActiveRestrictions.of(msgspec.convert(rows, list[Restriction]))
             self._revision = revision["value"]
             for listener in self._listeners:

@@ -152,6 +152,7 @@ def build_books(core: Core, provider: StripePayments | None) -> Books:
         connect = StripeConnect(provider)
         refund_gate = DebtLimitGate(
             orders=core.orders,
+            upgrade=core.upgrade,
             outbox=core.outbox,
             sellers=sellers,
             settlements=settlements,
@@ -202,6 +203,7 @@ def build(
     connect = books.connect
     uses_connect = core.payment_settings.payout_mode == "connect"
     payout_guard = PayoutGuard(
+        upgrade=core.upgrade,
         sellers=sellers,
         settlements=settlements,
         users=core.users,

@@ -24,6 +24,7 @@ from services.ticketing.core.http.budgets import DOOR_READS
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID
 from services.ticketing.core.http.parameters import Number
 from services.ticketing.core.http.schemas import EXAMPLE_TIME, InputTime
+from services.ticketing.core.http.upgrade import finalizes_upgrade
 
 BarredList = NamedDependency[BarManagement]
 MANAGE = team_permission(Permission.MANAGE_DOOR)
@@ -108,6 +109,7 @@ class BarController(Controller):
         ),
         summary="Bar a person",
         operation_id="createBar",
+        guards=(finalizes_upgrade,),
         opt=MANAGE,
     )
     async def add(

@@ -40,6 +40,7 @@ from services.ticketing.core.application.ports import (
 )
 from services.ticketing.core.application.scopes import Scopes
 from services.ticketing.core.application.stock import Stock
+from services.ticketing.core.application.upgrade import Upgrade
 from services.ticketing.core.domain import money
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.fees import MAX_FEE_PERCENT, PaymentSettings
@@ -66,6 +67,7 @@ from services.ticketing.core.storage.orders import MongoOrders
 from services.ticketing.core.storage.sales_commit import SalesCommit
 from services.ticketing.core.storage.scopes import MongoStandingScopes
 from services.ticketing.core.storage.ticket_types import MongoTicketTypes
+from services.ticketing.core.storage.upgrade import MongoUpgrade
 from services.ticketing.settings import LIVE_KEYS, TicketingSettings
 
 T = TypeVar("T")
@@ -191,6 +193,7 @@ class Core:
     bulk_guard: BulkGuard
     link_tokens: Cursors
     pdf_printer: PdfPrinter
+    upgrade: Upgrade
 
 
 def build_core(
@@ -216,6 +219,7 @@ def build_core(
     bulk_guard = BulkGuard(
         counters=counters.MongoHourlyCounters(database), outbox=outbox, clock=clock
     )
+    upgrade = Upgrade(MongoUpgrade(database), clock)
     feature = Feature(
         dependencies=Dependencies(
             orders=OrderUseCases(
@@ -226,6 +230,7 @@ def build_core(
             download_links=download_links.DownloadLinks(Cursors(download_key), clock),
             trusted_proxies=TrustedProxies(settings.trusted_hops),
             payment_settings=payment_settings,
+            upgrade=upgrade,
         ),
         indexes=[
             events.INDEXES,
@@ -239,6 +244,7 @@ def build_core(
             revocations.INDEXES,
         ],
         prepare=[link_key.prepare, download_key.prepare],
+        jobs={"upgrade": upgrade.watch},
     )
     return Core(
         feature=feature,
@@ -267,6 +273,7 @@ def build_core(
         bulk_guard=bulk_guard,
         link_tokens=link_tokens,
         pdf_printer=PdfPrinter(),
+        upgrade=upgrade,
     )
 
 

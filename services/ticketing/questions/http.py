@@ -25,6 +25,7 @@ from services.ticketing.core.domain.questions import (
 from services.ticketing.core.http.parameters import MAX_LIST_LENGTH
 from services.ticketing.core.http.question_schemas import EXAMPLE_LABEL, QuestionView, question_view
 from services.ticketing.core.http.schemas import EXAMPLE_TYPE
+from services.ticketing.core.http.upgrade import finalizes_upgrade
 from services.ticketing.questions.application import QuestionUseCases
 
 # A question can also name withdrawn ticket types, so this is above the limit of an event.
@@ -130,6 +131,7 @@ class QuestionController(Controller):
         summary="Set the questions of an event",
         opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="setQuestions",
+        guards=(finalizes_upgrade,),
     )
     async def replace_all(
         self,

@@ -17,6 +17,7 @@ from services.ticketing.accounting.domain.sellers import SellerDetails
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.domain.refund_policies import Tier
 from services.ticketing.core.http.money_schemas import refund_views
+from services.ticketing.core.storage.upgrade import MongoUpgrade
 from ticketing import money_harness
 from ticketing.accounting.test_payouts import EVENT, MANUAL, UNTIL_DUE, notifications
 from ticketing.money_audit import audit
@@ -103,6 +104,17 @@ async def test_held_refund_is_announced_to_its_buyer_once(
         assert message["payload"]["orderId"] == large.id
         assert ("guest-order" in message["eventType"]) == is_guest
     assert await notifications(platform) == [("sent", 1000), ("debt", 100), ("debt", 1000)]
+
+
+async def test_held_refund_blocks_the_rollback(platform: Platform) -> None:
+    small, large = await paid_out(platform, 100, 900)
+    upgrade = MongoUpgrade(platform.database)
+    await upgrade.remove_block()
+    await platform.refund(small)
+    assert await upgrade.get_block() is None
+    await platform.refund(large)
+    await platform.wait(minutes=2)
+    assert await upgrade.get_block() is not None
 
 
 @pytest.mark.parametrize("repayment", [0, 500, 900], ids=["approved", "within limit", "repaid"])

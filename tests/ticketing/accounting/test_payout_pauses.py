@@ -12,6 +12,7 @@ from services.contracts.errors import ConflictError
 from services.kit.restore_hooks import Restore
 from services.ticketing.accounting.domain.sellers import SellerDetails
 from services.ticketing.accounting.gateways.stripe_recovery import StripeRecovery
+from services.ticketing.core.storage.upgrade import MongoUpgrade
 from ticketing import money_harness
 from ticketing.money_harness import CLUB, NO_FEE, URL, Platform, as_user
 
@@ -177,6 +178,14 @@ async def test_link_pauses_payouts_if_the_provider_hides_the_bank_accounts(
     with patch.object(StripeRecovery, "bank_fingerprints", AsyncMock(return_value=[])):
         await sellers.start_onboarding(as_user(CLUB), CLUB, URL)
     assert (await platform.seller()).is_paused(platform.clock())
+
+
+async def test_pause_blocks_the_rollback(platform: Platform, account_id: str) -> None:
+    upgrade = MongoUpgrade(platform.database)
+    await upgrade.remove_block()
+    set_bank_account(platform, account_id, "new")
+    await platform.wait(hours=1)
+    assert await upgrade.get_block() is not None
 
 
 @pytest.mark.usefixtures("account_id")

@@ -19,6 +19,7 @@ from services.ticketing.accounting.domain.sellers import Seller
 from services.ticketing.accounting.gateways.stripe_recovery import StripeRecovery
 from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.accounting.storage.settlements import MongoSettlements
+from services.ticketing.core.application.upgrade import Upgrade
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.fees import PaymentSettings
 
@@ -32,6 +33,7 @@ class PayoutGuard:
     users: Replica[User]
     provider: StripeRecovery | None
     payment_settings: PaymentSettings
+    upgrade: Upgrade
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -67,6 +69,8 @@ class PayoutGuard:
 
     async def _save(self, seller: Seller) -> None:
         await self.sellers.save(seller)
+        if seller.is_paused(self.clock()):
+            await self.upgrade.block_rollback("payout pause")
         # This write conflicts with a concurrent payout, whose retry then reads the pause.
         await self.settlements.wake_unpaid(seller.id)
 

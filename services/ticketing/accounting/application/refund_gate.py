@@ -27,6 +27,7 @@ from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.accounting.storage.settlements import MongoSettlements
 from services.ticketing.core.application.guest_buyer_messages import for_guest_buyer
 from services.ticketing.core.application.ports import Orders
+from services.ticketing.core.application.upgrade import Upgrade
 from services.ticketing.core.domain.fees import PaymentSettings
 from services.ticketing.core.domain.money import major
 from services.ticketing.core.domain.orders import Order, RefundHold
@@ -50,6 +51,7 @@ class DebtLimitGate:
     bookkeeping: Bookkeeping
     recovery: DebtRecovery
     payment_settings: PaymentSettings
+    upgrade: Upgrade
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -112,6 +114,7 @@ class DebtLimitGate:
             # The buyer is notified only if that check confirms the hold.
             hold = RefundHold(seller_id=seller_id, refund_due=claimed.refund_due, state="waiting")
             await self.debts.set_refund_hold(claimed.id, hold)
+            await self.upgrade.block_rollback("refund hold")
             log.warning("refund held above the debt limit", order=claimed.id, seller=seller_id)
         return False
 

@@ -17,6 +17,7 @@ from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.teams import team_permission
 from services.ticketing.add_ons.application.management import AddOnUseCases
 from services.ticketing.add_ons.http import schemas
+from services.ticketing.core.http.upgrade import finalizes_upgrade
 
 AddOns = NamedDependency[AddOnUseCases]
 TERMS_CONFLICTS = [
@@ -68,6 +69,7 @@ class AddOnController(Controller):
         summary="Create an add-on",
         opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="createAddOn",
+        guards=(finalizes_upgrade,),
     )
     async def create(
         self,

@@ -16,6 +16,7 @@ from services.kit.http.teams import team_permission
 from services.ticketing.catalog.application.sale_settings import SaleSettings
 from services.ticketing.core.domain.stock import Allotment
 from services.ticketing.core.domain.ticket_types import MAX_QUANTITY
+from services.ticketing.core.http.upgrade import finalizes_upgrade
 
 Settings = NamedDependency[SaleSettings]
 
@@ -125,6 +126,7 @@ class SaleSettingsController(Controller):
         summary="Allow or block resale",
         opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="setResalePolicy",
+        guards=(finalizes_upgrade,),
     )
     async def set_resale_policy(
         self,

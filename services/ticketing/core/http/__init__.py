@@ -13,13 +13,15 @@ from services.kit.http.cursors import Cursors
 from services.kit.http.download_links import DownloadLinks
 from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.application.orders import OrderUseCases
+from services.ticketing.core.application.upgrade import Upgrade
 from services.ticketing.core.domain.fees import PaymentSettings
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, EXAMPLE_TICKET
 from services.ticketing.core.http.orders import OrderController
 from services.ticketing.core.http.parameters import MAX_LIMIT
 from services.ticketing.core.http.schemas import EXAMPLE_TYPE
+from services.ticketing.core.http.upgrade import finalize_for_edit
 
-ROUTES = (OrderController,)
+ROUTES = (OrderController, finalize_for_edit)
 PARAMETERS: Parameters = {
     "event_id": described("Event ID.", EXAMPLE_ID, format="id"),
     "type_id": described("Ticket type ID.", EXAMPLE_TYPE, format="id"),
@@ -52,3 +54,4 @@ class Dependencies(TypedDict):
     download_links: DownloadLinks
     trusted_proxies: TrustedProxies
     payment_settings: PaymentSettings
+    upgrade: Upgrade

@@ -19,6 +19,7 @@ from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
 from services.ticketing.core.http.budgets import DOOR_READS
 from services.ticketing.core.http.parameters import Number
+from services.ticketing.core.http.upgrade import UpgradeDependency
 from services.ticketing.door.application.management import ListedDevice
 from services.ticketing.door.domain.devices import PAIRING_LIFETIME
 from services.ticketing.door.http import organizer_schemas as schemas
@@ -85,9 +86,12 @@ class DoorController(Controller):
         data: JSONBody[schemas.DoorDeviceInput],
         caller: Caller,
         door: Door,
+        upgrade: UpgradeDependency,
     ) -> schemas.DoorNewDeviceView:
         """Add a device, and return a pairing link that works once within 15 minutes."""
         name = texts.line("name", data.name, schemas.MAX_NAME)
+        if data.can_sell:
+            await upgrade.finalize("addDoorDevice")
         device, pairing_url = await door.management.add_device(
             caller,
             event_id,

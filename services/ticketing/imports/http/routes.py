@@ -9,6 +9,7 @@ from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.teams import team_permission
 from services.ticketing.audience.application.management import Declaration
+from services.ticketing.core.http.upgrade import finalizes_upgrade
 from services.ticketing.guest_list.http import cut_off
 from services.ticketing.imports.application import Importer
 from services.ticketing.imports.http import schemas
@@ -37,7 +38,7 @@ EVENT_RESPONSES = documented(
     status_code=200,
     request_max_body_size=MAX_BODY_BYTES,
     tags=("guests",),
-    guards=(reject_unknown_parameters,),
+    guards=(reject_unknown_parameters, finalizes_upgrade),
     security=BEARER,
     responses=EVENT_RESPONSES,
     summary="Import outside tickets",

@@ -16,6 +16,7 @@ from services.ticketing.core.domain.scopes import Standing
 from services.ticketing.core.http.csv import CSV
 from services.ticketing.core.http.parameters import Number
 from services.ticketing.core.http.scopes import SeriesId
+from services.ticketing.core.http.upgrade import finalizes_upgrade
 from services.ticketing.promo_codes.http.routes import BatchId, Codes, CodeText, code_page, csv_file
 from services.ticketing.promo_codes.http.schemas import (
     PromoCodeBatchInput,
@@ -88,6 +89,7 @@ class StandingCodeController(Controller):
         ),
         summary="Create a standing promo code",
         operation_id="createStandingPromoCode",
+        guards=(finalizes_upgrade,),
         opt=EDIT,
     )
     async def create(
@@ -111,6 +113,7 @@ class StandingCodeController(Controller):
         responses=documented(400, 401, 403, 404, 422, 503, codes={409: ["too-many-promo-codes"]}),
         summary="Generate standing promo codes",
         operation_id="generateStandingPromoCodes",
+        guards=(finalizes_upgrade,),
         opt=EDIT,
     )
     async def generate(

@@ -10,6 +10,7 @@ from services.kit.http.app import BEARER, AnyRequest, Caller, reject_unknown_par
 from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import bearer_token
+from services.ticketing.core.http.upgrade import UpgradeDependency
 from services.ticketing.promoters.application.management import PromoterUseCases
 from services.ticketing.promoters.application.sales import PromoterReports
 from services.ticketing.promoters.http.schemas import (
@@ -65,8 +66,11 @@ class PromoterController(Controller):
         data: JSONBody[PromoterInput],
         caller: Caller,
         promoters: Promoters,
+        upgrade: UpgradeDependency,
     ) -> PromoterSecretView:
         """Add a promoter. Orders with their `ref` count for them from now on."""
+        if data.terms():
+            await upgrade.finalize("addPromoter")
         added = await promoters.create(
             caller, event_id, name=data.name, ref=data.ref, commission=data.terms()
         )
@@ -87,8 +91,11 @@ class PromoterController(Controller):
         data: JSONBody[PromoterChange],
         caller: Caller,
         promoters: Promoters,
+        upgrade: UpgradeDependency,
     ) -> None:
         """Change the name and the commission. Existing orders keep their commission."""
+        if data.terms():
+            await upgrade.finalize("renamePromoter")
         await promoters.update(
             caller, event_id, promoter_id, name=data.name, commission=data.changed_terms()
         )

@@ -10,6 +10,7 @@ from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.teams import team_permission
 from services.ticketing.core.domain.scopes import Standing
 from services.ticketing.core.http.scopes import SeriesId
+from services.ticketing.core.http.upgrade import finalizes_upgrade
 from services.ticketing.promoters.http.routes import MANAGE, Promoters, Reports
 from services.ticketing.promoters.http.schemas import (
     PromoterChange,
@@ -51,6 +52,7 @@ class StandingPromoterController(Controller):
         responses=documented(400, 401, 403, 404, 503, codes={409: ["ref-taken", "promoter-limit"]}),
         summary="Add a standing promoter",
         operation_id="addStandingPromoter",
+        guards=(finalizes_upgrade,),
         opt=MANAGE,
     )
     async def add(

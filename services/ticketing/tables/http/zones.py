@@ -18,6 +18,7 @@ from services.kit.http.app import BEARER, Caller, Visitor, reject_unknown_parame
 from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import utc_now
+from services.ticketing.core.http.upgrade import finalizes_upgrade
 from services.ticketing.tables.application.zones import ZoneUseCases
 from services.ticketing.tables.http.zone_schemas import (
     ZoneChange,
@@ -88,6 +89,7 @@ class ZoneController(Controller):
         ),
         summary="Create a table zone",
         operation_id="createTableZone",
+        guards=(finalizes_upgrade,),
         opt=team_permission(Permission.EDIT_EVENTS),
     )
     async def create(
