@@ -14,7 +14,7 @@ from services.kit.delegations import Delegations
 from services.kit.erasure import CombinedData, Erasure
 from services.kit.identity.memberships import Memberships
 from services.kit.restore_hooks import Hook, RestoreHooks, in_order
-from services.kit.runtime import http_client
+from services.kit.runtime import http_client, public_client
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.settings import CaFile, RedisUrl, Url
 from services.kit.service import Job, Service
@@ -434,7 +434,7 @@ def build(settings: Settings) -> Service:
     )
     personal_data = CombinedData([use_cases.user_data, campaigns.data])
 
-    push_client = http_client.new_client(context.name)
+    push_client = http_client.new_client(context.name, pool=public_client.new_pool())
     web_push = WebPushUseCases(
         pending=use_cases.pending,
         notifications=stores.notifications,

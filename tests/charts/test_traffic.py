@@ -1,12 +1,14 @@
 """Evaluate the rendered NetworkPolicies and compare the result with the expected connections."""
 
 from dataclasses import dataclass
+from ipaddress import ip_address, ip_network
 from typing import Any
 
 import pytest
 
 from cluster import helm
 from cluster.helm import Object
+from services.kit.runtime import public_client
 
 pytestmark = pytest.mark.charts
 
@@ -74,7 +76,6 @@ EXPECTED_FLOWS = {
     ("portal", "notifications", 9060),
     ("notifications", "users", 9000),
     ("notifications", "notifications", 9060),
-    ("notifications", OUTSIDE, 443),
     ("operator", "mongodb", 27017),
     ("operator", "rabbitmq", 5672),
     ("operator", "rabbitmq", 15672),
@@ -86,6 +87,8 @@ EXPECTED_FLOWS = {
     ("monitoring", "keycloak", 9000),
     ("monitoring", "s3", 9327),
 }
+# These connections reach public addresses, but no pod.
+PUBLIC_FLOWS = {("notifications", OUTSIDE, 443), ("ticketing", OUTSIDE, 443)}
 # Pods that no NetworkPolicy of this chart selects.
 UNRESTRICTED = {OUTSIDE, UNRELATED_POD, "operator", "monitoring"}
 
@@ -163,7 +166,17 @@ def matches(rule: Object, peers: str, peer: Pod, port: int) -> bool:
     return peers not in rule or any(is_peer(item, peer) for item in rule[peers])
 
 
+def is_in_block(block: Object, address: str) -> bool:
+    included, *excluded = (
+        ip_address(address) in ip_network(cidr)
+        for cidr in (block["cidr"], *block.get("except", ()))
+    )
+    return included and not any(excluded)
+
+
 def is_peer(selector: Object, peer: Pod) -> bool:
+    if block := selector.get("ipBlock"):
+        return is_in_block(block, "93.184.215.14" if peer.name == OUTSIDE else "10.244.0.7")
     assert selector.keys() <= {"podSelector", "namespaceSelector"}
     if "namespaceSelector" in selector:
         if not selects(
@@ -209,7 +222,7 @@ def test_network_policies_allow_exactly_the_expected_connections() -> None:
         if b == OUTSIDE
         for destination in UNRESTRICTED
     }
-    assert allowed_flows(objects) == with_dns(expected, names)
+    assert allowed_flows(objects) == with_dns(expected | PUBLIC_FLOWS, names)
 
 
 def test_disabled_network_policies_block_nothing() -> None:
@@ -261,13 +274,28 @@ def test_only_events_can_reach_geocoder() -> None:
     assert {(source, port) for source, _, port in flows - before} == {("events", 443)}
 
 
-def test_google_wallet_is_passed_to_resource_and_lets_only_ticketing_out() -> None:
+def test_google_wallet_is_passed_to_resource_and_needs_no_further_connection() -> None:
     before = allowed_flows(helm.render("dev"))
     objects = helm.render("dev", googleWallet__issuerId="3388", secrets__googleWallet="google")
     flows = allowed_flows(objects)
-    assert {(source, port) for source, _, port in flows - before} == {("ticketing", 443)}
+    assert flows == before
     (resource,) = helm.find_all(objects, "EvenToNight")
     assert resource["spec"]["googleWallet"] == {"issuerId": "3388", "secretRef": {"name": "google"}}
+
+
+@pytest.mark.parametrize("name", ["ticketing", "notifications"])
+def test_https_egress_excludes_the_same_addresses_as_the_client(name: str) -> None:
+    policies = helm.find_all(helm.render("dev"), "NetworkPolicy")
+    (policy,) = (item for item in policies if item["metadata"]["name"] == name)
+    (rule,) = (rule for rule in policy["spec"]["egress"] if rule["ports"][0]["port"] == 443)
+    networks = map(ip_network, (*public_client.PRIVATE_IPV4, *public_client.PRIVATE_IPV6))
+    addresses = {"::1", "fd00::1", "fe80::1", "2606:4700::1111"}
+    for network in networks:
+        for address in (network[0], network[-1], network[0] - min(int(network[0]), 1)):
+            addresses |= {str(address), f"64:ff9b::{address}" if address.version == 4 else "::"}
+    for text in addresses:
+        is_allowed = any(is_in_block(peer["ipBlock"], text) for peer in rule["to"])
+        assert is_allowed == public_client.is_public(ip_address(text)), text
 
 
 def test_only_frontend_can_reach_external_prometheus() -> None:

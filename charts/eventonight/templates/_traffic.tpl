@@ -3,6 +3,7 @@ The allowed network connections. All NetworkPolicies are generated from this lis
 An endpoint is a component of this release, or one of:
   world       any source, inside or outside the cluster
   outside     any destination, or only the flow's `cidr`
+  public      any destination with a public IP address
   operator    the operator's pods in this namespace
   monitoring  pods in the monitoring namespace, and the bundled Prometheus
 */}}
@@ -93,8 +94,6 @@ flows:
 {{- else if $v.payments.url }}
 - {from: gateway, to: outside, port: {{ include "etn.portOf" $v.payments.url }}}
 - {from: ticketing, to: outside, port: {{ include "etn.portOf" $v.payments.url }}}
-{{- else if eq $v.payments.provider "stripe" }}
-- {from: ticketing, to: outside, port: 443}
 {{- end }}
 {{- range $name, $repository := $repositories }}
 {{- with ($repository.s3).endpoint }}
@@ -118,14 +117,13 @@ flows:
 {{- else if and $v.restore.enabled (ne $v.payments.provider "none") }}
 - {from: recover, to: outside, port: {{ include "etn.portOf" ($v.payments.url | default "https://api.stripe.com") }}}
 {{- end }}
-{{- if $v.secrets.googleWallet }}
-- {from: ticketing, to: outside, port: 443}
-{{- end }}
+# Organizers' webhook endpoints, Stripe and Google Wallet.
+- {from: ticketing, to: public, port: 443}
 {{- with $v.geocoder.url }}
 - {from: events, to: outside, port: {{ include "etn.portOf" . }}}
 {{- end }}
 # Browsers' push services.
-- {from: notifications, to: outside, port: 443}
+- {from: notifications, to: public, port: 443}
 {{- range $product.services }}
 {{- if has "sockets" (.needs | default list) }}
 # Long-polling requests are forwarded to the pod that owns the session.
@@ -180,6 +178,53 @@ flows:
 - {from: cloudflared, to: outside, port: 7844}
 - {from: monitoring, to: cloudflared, port: 2000}
 {{- end }}
+{{- end }}
+
+{{/* The same addresses as in services/kit/runtime/public_client.py. The last block is NAT64. */}}
+{{- define "etn.publicPeers" -}}
+- ipBlock:
+    cidr: 0.0.0.0/0
+    except:
+    - 0.0.0.0/8
+    - 10.0.0.0/8
+    - 100.64.0.0/10
+    - 127.0.0.0/8
+    - 168.63.129.16/32
+    - 169.254.0.0/16
+    - 172.16.0.0/12
+    - 192.0.0.0/24
+    - 192.0.2.0/24
+    - 192.88.99.0/24
+    - 192.168.0.0/16
+    - 198.18.0.0/15
+    - 198.51.100.0/24
+    - 203.0.113.0/24
+    - 224.0.0.0/3
+- ipBlock:
+    cidr: 2000::/3
+    except:
+    - 2001::/23
+    - 2001:db8::/32
+    - 2002::/16
+    - 3fff::/20
+- ipBlock:
+    cidr: 64:ff9b::/96
+    except:
+    - 64:ff9b::/104
+    - 64:ff9b::a00:0/104
+    - 64:ff9b::6440:0/106
+    - 64:ff9b::7f00:0/104
+    - 64:ff9b::a83f:8110/128
+    - 64:ff9b::a9fe:0/112
+    - 64:ff9b::ac10:0/108
+    - 64:ff9b::c000:0/120
+    - 64:ff9b::c000:200/120
+    - 64:ff9b::c058:6300/120
+    - 64:ff9b::c0a8:0/112
+    - 64:ff9b::c612:0/111
+    - 64:ff9b::c633:6400/120
+    - 64:ff9b::cb00:7100/120
+    - 64:ff9b::e000:0/99
 {{- end }}
 
 {{/* The port of a URL, or the default port of its scheme. */}}

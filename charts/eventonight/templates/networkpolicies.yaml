@@ -51,7 +51,11 @@ spec:
         matchLabels: {kubernetes.io/metadata.name: openshift-dns}
   {{- range $flows }}
   {{- if eq .from $component }}
-  {{- if ne .to "outside" }}
+  {{- if eq .to "public" }}
+  - ports: [{port: {{ int .port }}, protocol: TCP}]
+    to:
+    {{- include "etn.publicPeers" . | nindent 4 }}
+  {{- else if ne .to "outside" }}
   - ports: [{port: {{ int .port }}, protocol: TCP}]
     to:
     - podSelector:

@@ -26,13 +26,16 @@ _Origin = tuple[str, bytes]
 _Connection = httpx.AsyncHTTPTransport
 
 
-def new_client(service: str, ca_file: str = "", *, sandbox_url: str = "") -> httpx.AsyncClient:
+def new_client(
+    service: str, ca_file: str = "", *, sandbox_url: str = "", pool: "ConnectionPool | None" = None
+) -> httpx.AsyncClient:
     """Create an HTTP client. If tracing is enabled, its requests join the current trace.
 
     Args:
         service: Name of the calling service.
         ca_file: Path of a PEM bundle of trusted CAs. Defaults to the public CAs.
         sandbox_url: The only server that the client reaches if a sandbox creates it (ADR 106).
+        pool: Replaces the default pool for requests that use no proxy.
     """
     verify = ssl.create_default_context(cafile=ca_file) if ca_file else default_ssl_context()
     tracer = tracing.tracer_of(service)
@@ -42,7 +45,7 @@ def new_client(service: str, ca_file: str = "", *, sandbox_url: str = "") -> htt
         from services.kit.tracing.client import TracedClient  # noqa: PLC0415 - tracing is optional
 
         client = TracedClient(tracer, verify=verify)
-    client._transport = ConnectionPool(verify)  # noqa: SLF001 - transport= would disable HTTPS_PROXY
+    client._transport = pool or ConnectionPool(verify)  # noqa: SLF001 - transport= would disable HTTPS_PROXY
     if sandboxing.is_active():
         client.event_hooks["request"].append(partial(_check_origin, httpx.URL(sandbox_url)))
     return client
@@ -62,8 +65,15 @@ def default_ssl_context() -> ssl.SSLContext:
 class ConnectionPool(httpx.AsyncBaseTransport):
     """A connection pool that reuses a connection only if its last request completed."""
 
-    def __init__(self, verify: ssl.SSLContext, max_connections: int = MAX_CONNECTIONS) -> None:
+    def __init__(
+        self,
+        verify: ssl.SSLContext,
+        max_connections: int = MAX_CONNECTIONS,
+        *,
+        connect: Callable[[ssl.SSLContext], _Connection] = _Connection,
+    ) -> None:
         self._verify = verify
+        self._connect = connect
         self._slots = asyncio.Semaphore(max_connections)
         self._idle: dict[_Connection, _Origin] = {}
         self._closing: set[asyncio.Task[None]] = set()
@@ -92,7 +102,7 @@ class ConnectionPool(httpx.AsyncBaseTransport):
             if idle_origin == origin:
                 del self._idle[connection]
                 return connection
-        return _Connection(verify=self._verify)
+        return self._connect(self._verify)
 
     def _release(self, connection: _Connection, origin: _Origin, *, is_reusable: bool) -> None:
         """Release a pool slot. This is synchronous, so a cancellation cannot interrupt it."""

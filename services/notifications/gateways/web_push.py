@@ -27,6 +27,7 @@ from joserfc import jwt
 from joserfc.jwk import ECKey
 
 from services.contracts.errors import InvalidError, UnavailableError
+from services.kit.runtime import public_client
 from services.notifications.domain import Subscription
 
 CURVE = ec.SECP256R1()
@@ -40,7 +41,7 @@ VAPID_LIFETIME_SECONDS = 43_200
 GONE = frozenset(
     {httpx.codes.UNAUTHORIZED, httpx.codes.FORBIDDEN, httpx.codes.NOT_FOUND, httpx.codes.GONE}
 )
-# Allowlist of push hosts. It prevents request forgery (SSRF) against hosts in the cluster.
+# Allowlist of push hosts. Unlike the check of addresses, it also applies behind a proxy.
 ALLOWED_HOSTS = (
     "fcm.googleapis.com",
     "jmt17.google.com",  # Used by Chromium and pre-release Chrome.
@@ -105,17 +106,15 @@ class WebPush:
         }
         url = subscription.endpoint
         try:
-            response = await self._client.post(
-                url, content=body, headers=headers, timeout=SEND_SECONDS
-            )
+            status = await public_client.post(self._client, url, body, headers, SEND_SECONDS)
         except (UnicodeError, httpx.InvalidURL):  # The host name is invalid, such as xn--a.
             return False
         except httpx.HTTPError as error:
             raise UnavailableError("push service is unreachable") from error
-        if response.status_code in GONE:
+        if status in GONE:
             return False
-        if response.is_error:
-            raise UnavailableError(f"push service returned status {response.status_code}")
+        if httpx.codes.is_error(status):
+            raise UnavailableError(f"push service returned status {status}")
         return True
 
     def _token(self, endpoint: str) -> str:
