@@ -9,6 +9,8 @@ from local.configuration import ROOT, StackConfig
 
 DEMO_LEGAL_TEXTS = ROOT / "charts/eventonight/files/demo-legal"
 
+LOOPBACK_WEBHOOKS = "WEBHOOKS_ALLOW_LOOPBACK"
+
 
 def service_variables(config: StackConfig, name: str) -> dict[str, str]:
     """Return a service's environment variables, including this process's `OTEL_*` variables."""
@@ -18,6 +20,8 @@ def service_variables(config: StackConfig, name: str) -> dict[str, str]:
     resolved = environment.resolve(variables, config.paths.secret)
     if name == "frontend":
         resolved["LEGAL_DIRECTORY"] = str(DEMO_LEGAL_TEXTS)
+    if name == "ticketing" and LOOPBACK_WEBHOOKS in os.environ:
+        resolved[LOOPBACK_WEBHOOKS] = os.environ[LOOPBACK_WEBHOOKS]
     return resolved | {key: text for key, text in os.environ.items() if key.startswith("OTEL_")}
 
 

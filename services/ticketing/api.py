@@ -35,6 +35,7 @@ from services.ticketing.tables import http as tables
 from services.ticketing.tickets import http as tickets
 from services.ticketing.transfers import http as transfers
 from services.ticketing.waiting_list import http as waiting_list
+from services.ticketing.webhooks import http as webhooks
 
 HTTP_LAYERS = (
     core,
@@ -66,6 +67,7 @@ HTTP_LAYERS = (
     sale_alerts,
     questions,
     barred_list,
+    webhooks,
     admin,
     disputes,
     night_report,

@@ -47,6 +47,7 @@ from services.ticketing.tables import wiring as tables_wiring
 from services.ticketing.tickets import wiring as tickets_wiring
 from services.ticketing.transfers import wiring as transfers_wiring
 from services.ticketing.waiting_list import wiring as waiting_list_wiring
+from services.ticketing.webhooks import wiring as webhooks_wiring
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -113,6 +114,7 @@ def build(settings: Settings) -> Service:
             before_messages=in_order(merged.before_messages),
             reconcile_payments=in_order(merged.reconcile_payments),
             reapply_revocations=in_order(merged.reapply_revocations),
+            invalidate_cursors=in_order(merged.invalidate_cursors),
             check_invariants=in_order(merged.check_invariants),
         ),
         cached={
@@ -125,6 +127,8 @@ def build(settings: Settings) -> Service:
 
 def build_features(core: Core, context: DatabaseContext) -> Features:
     """Build each feature after the features that it uses."""
+    webhooks = webhooks_wiring.build(core)
+    core = replace(core, order_observer=webhooks.recorder)
     provider = payments_wiring.build_provider(core.settings, core.database)
     promo_codes = promo_codes_wiring.build(core)
     tracking = waiting_list_wiring.build_tracking(core)
@@ -319,6 +323,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         leftovers.feature,
         consistency.feature,
         night_report_wiring.build(core),
+        webhooks.feature,
         admin.feature,
         disputes.feature,
         accounting.feature,

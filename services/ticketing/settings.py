@@ -42,6 +42,7 @@ class TicketingSettings(DatabaseSettings, frozen=True, kw_only=True):
     require_seller_approval: bool = False
     sends_email: bool = True
     trusted_hops: ProxyCount = 0
+    webhooks_allow_loopback: bool = False
     wallet_certificate: str = ""
     wallet_key: str = ""
     google_wallet_issuer_id: Annotated[str, msgspec.Meta(pattern="^[0-9]*$")] = ""

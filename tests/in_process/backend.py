@@ -75,6 +75,7 @@ class _BackendServers(Servers):
             "S3_ACCESS_KEY": s3_keys["accessKey"],
             "S3_SECRET_KEY": s3_keys["secretKey"],
             "PAYMENTS_PROVIDER": "simulated",
+            "WEBHOOKS_ALLOW_LOOPBACK": "true",
             "PAYOUT_OBJECTION_HOURS": "0",
             "PAYOUT_REQUIRE_SECOND_FACTOR": "false",
             "PAYMENTS_URL": self.url("payments"),

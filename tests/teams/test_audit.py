@@ -90,6 +90,7 @@ def test_every_action_has_a_label() -> None:
         "event|order|ticket|ticket-type|promo-code|promoter|guest|door-device|co-host|leftover"
         "|seller|verification|member|invitation|venue|review|organization|notice|payout|team|contact"
         "|api-key"
+        "|webhook"
         "|shift"
         "|series"
     )

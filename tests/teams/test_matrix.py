@@ -39,6 +39,7 @@ NOT_ABOUT_ONE_EVENT = {
     "events GET /cities",
     "events GET /addresses",
     "interactions GET /organizations/{organization_id}/reviews",
+    "ticketing GET /organizations/{organization_id}/webhook-events",
     "ticketing GET /organizations/{user_id}/disputes",
     "ticketing GET /organizations/{user_id}/events",
     "ticketing GET /organizations/{user_id}/orders",

@@ -1012,6 +1012,45 @@ async def _stored_bar(scene: Scene, route_case: RouteCase) -> Call:
     return Call(route_case.path.format(**ids))
 
 
+# A paused endpoint is sent only tests, and this name never resolves (RFC 6761).
+WEBHOOK = {"url": "https://hooks.invalid/tickets", "types": ["order.confirmed"], "isPaused": True}
+
+
+@request("ticketing GET /organizations/{organization_id}/webhook-events")
+@request("ticketing GET /organizations/{organization_id}/webhooks")
+async def _list_webhooks(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path.format(organization_id=scene.owner.id))
+
+
+@request("ticketing POST /organizations/{organization_id}/webhooks")
+@request("ticketing PUT /organizations/{organization_id}/webhooks/{webhook_id}")
+@request("ticketing DELETE /organizations/{organization_id}/webhooks/{webhook_id}")
+@request("ticketing POST /organizations/{organization_id}/webhooks/{webhook_id}/secret")
+@request("ticketing POST /organizations/{organization_id}/webhooks/{webhook_id}/test")
+@request("ticketing GET /organizations/{organization_id}/webhooks/{webhook_id}/deliveries")
+@request("ticketing POST /organizations/{organization_id}/webhooks/{webhook_id}/replay")
+@request(
+    "ticketing POST /organizations/{organization_id}/webhooks/{webhook_id}"
+    "/deliveries/{delivery_id}/replay"
+)
+async def _webhook_request(scene: Scene, route_case: RouteCase) -> Call:
+    """Build a request for a new endpoint, and delete earlier ones to stay within the limit."""
+    path = f"/organizations/{scene.owner.id}/webhooks"
+    owner = scene.owner.auth
+    for earlier in (await scene.client.ticketing("GET", path, headers=owner)).json()["items"]:
+        await scene.client.ticketing("DELETE", f"{path}/{earlier['id']}", headers=owner)
+    ids = {"organization_id": scene.owner.id}
+    if "{webhook_id}" in route_case.path:
+        ids["webhook_id"] = (await _call_as_owner(scene, "POST", path, WEBHOOK))["id"]
+    if "{delivery_id}" in route_case.path:
+        test = await scene.client.ticketing(
+            "POST", f"{path}/{ids['webhook_id']}/test", headers=owner
+        )
+        ids["delivery_id"] = test.json()["id"]
+    body = {"overlapHours": 24} if route_case.path.endswith("/secret") else WEBHOOK
+    return Call(route_case.path.format(**ids), {"json": body})
+
+
 @request("ticketing PUT /events/{event_id}/sale-alert")
 async def _request_sale_alert(scene: Scene, route_case: RouteCase) -> Call:
     if "upcoming sale" not in scene.cached_ids:

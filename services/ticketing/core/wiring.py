@@ -34,6 +34,7 @@ from services.ticketing.core.application.ports import (
     EventTransaction,
     Ledger,
     OfferTracker,
+    OrderObserver,
     Orders,
     PromoCodeCounter,
     TicketTypes,
@@ -90,6 +91,7 @@ class Feature:
         before_messages: hooks that run before a restore's recovery processes anything.
         reconcile_payments: hooks that apply what happened at the provider after a restore's target.
         reapply_revocations: hooks that revoke again what was revoked after a restore's target.
+        invalidate_cursors: hooks that make clients resynchronize after a restore.
         check_invariants: hooks that report why a restored installation must not open.
     """
 
@@ -104,6 +106,7 @@ class Feature:
     before_messages: Sequence[Hook] = ()
     reconcile_payments: Sequence[Hook] = ()
     reapply_revocations: Sequence[Hook] = ()
+    invalidate_cursors: Sequence[Hook] = ()
     check_invariants: Sequence[Hook] = ()
 
     @property
@@ -131,6 +134,7 @@ def merge(*features: Feature) -> Feature:
         before_messages=_concat(item.before_messages for item in features),
         reconcile_payments=_concat(item.reconcile_payments for item in features),
         reapply_revocations=_concat(item.reapply_revocations for item in features),
+        invalidate_cursors=_concat(item.invalidate_cursors for item in features),
         check_invariants=_concat(item.check_invariants for item in features),
     )
 
@@ -194,6 +198,7 @@ class Core:
     link_tokens: Cursors
     pdf_printer: PdfPrinter
     upgrade: Upgrade
+    order_observer: OrderObserver | None = None
 
 
 def build_core(
@@ -294,6 +299,7 @@ def build_order_writer(
         promo_code_counter=promo_code_counter,
         ledger=core.ledger,
         outbox=core.outbox,
+        observer=core.order_observer,
         clock=core.clock,
     )
 

@@ -56,7 +56,8 @@ def build_entry_rules(core: Core) -> DoorEntryRules:
 def build_event_follower(core: Core) -> DoorFollower:
     """Build what moves with an event. `catalog` needs it before the door can be built."""
     return DoorFollower(
-        settings=MongoDoorSettings(core.database), check_ins=MongoCheckIns(core.database)
+        settings=MongoDoorSettings(core.database),
+        check_ins=MongoCheckIns(core.database, core.order_observer),
     )
 
 

@@ -152,6 +152,7 @@ class OutsideTicketUseCases:
             if not await self.ticket_types.change_stock(StockChange(type_id, sold=count)):
                 raise WriteRejectedError(f"{count} planned tickets of {type_id} were rejected")
         await self.outside_tickets.insert_many(new_orders)
+        await self.order_writer.announce([(None, order) for order in new_orders])
         if audited_count is not None:
             action = "event.import-tickets"
             await audit.record_team_action(

@@ -88,6 +88,8 @@ MEANINGS: Final = {
     "add-on-ordered": "Units of the add-on are sold or reserved. Take it off sale instead.",
     "amount-changed": "The refund differs from the expected one. Request a new quote.",
     "amounts-changed": "The debts, refunds or payouts have changed since they were reviewed.",
+    "cursor-expired": "Events after the cursor are no longer available. Synchronize again.",
+    "webhook-limit": "The organization has the maximum number of webhook endpoints.",
     "bar-limit": "The barred list has the maximum number of entries.",
     "barred": "The organizer has barred the caller from its events.",
     "below-taken": "The new limit is below the number of tickets that are already taken.",

@@ -1,6 +1,6 @@
 """Writes an order together with its stock changes, ledger entry and outgoing messages."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from services.contracts.messages import Message
@@ -9,7 +9,13 @@ from services.kit.storage.ports import Outbox
 from services.ticketing.core.application import holder_messages
 from services.ticketing.core.application.add_on_stock import AddOnStock
 from services.ticketing.core.application.guest_buyer_messages import for_guest_buyer
-from services.ticketing.core.application.ports import Ledger, OfferTracker, Orders, PromoCodeCounter
+from services.ticketing.core.application.ports import (
+    Ledger,
+    OfferTracker,
+    OrderObserver,
+    Orders,
+    PromoCodeCounter,
+)
 from services.ticketing.core.application.stock import Stock, WriteRejectedError
 from services.ticketing.core.domain import table_bookings
 from services.ticketing.core.domain.orders import Order, ledger_changes
@@ -28,6 +34,7 @@ class OrderWriter:
     promo_code_counter: PromoCodeCounter
     ledger: Ledger
     outbox: Outbox
+    observer: OrderObserver | None = None
     clock: Clock = utc_now
 
     async def write(self, before: Order, after: Order, *messages: Message) -> None:
@@ -83,6 +90,7 @@ class OrderWriter:
         else:
             await self.orders.save(after)
             messages = (*messages, *await holder_messages.revocations(self.orders, before, after))
+        await self.announce([(before, after)])
         if amounts := ledger_changes(before, after):
             await self.ledger.append(after, amounts, self.clock())
         if after.guest_buyer is not None:
@@ -90,6 +98,11 @@ class OrderWriter:
         if messages:
             await self.outbox.append(*messages, key=after.id, version=after.version)
         return after
+
+    async def announce(self, changes: Sequence[tuple[Order | None, Order]]) -> None:
+        """Pass changes to the observer. Call this after a bulk write of one event's orders."""
+        if self.observer is not None:
+            await self.observer.record(changes)
 
     async def _seated(self, order: Order) -> Order | None:
         # Concurrent bookings conflict, because each also takes tickets from the zone's stock.

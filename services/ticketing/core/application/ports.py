@@ -428,6 +428,14 @@ class OfferTracker(Protocol):
         ...
 
 
+class OrderObserver(Protocol):
+    """Follows every change to orders that affects their tickets. `webhooks` implements it."""
+
+    async def record(self, changes: Sequence[tuple[Order | None, Order]]) -> None:
+        """Receive the old and new state of one event's orders, in the writer's transaction."""
+        ...
+
+
 class Bars(Protocol):
     """Checks people against the barred list of an event's creator. `barred_list` implements it."""
 

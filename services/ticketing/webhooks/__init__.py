@@ -1,0 +1,1 @@
+"""Webhooks: notifies the endpoints of an organization of changes to its orders."""

@@ -1,0 +1,1 @@
+"""The rules of webhook events, endpoints and deliveries."""
