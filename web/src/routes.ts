@@ -255,6 +255,12 @@ export const pages: RouteRecordRaw[] = [
     meta: forOrganization,
   },
   {
+    path: "organizer/integrations/webhooks",
+    name: "organizerWebhooks",
+    component: () => import("@/workspace/integrations/webhooks/WebhooksPage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "organizer/integrations/widget",
     name: "organizerWidget",
     component: () => import("@/workspace/integrations/widget/WidgetPage.vue"),

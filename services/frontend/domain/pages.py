@@ -38,6 +38,7 @@ PAGES: Final = frozenset(
         *("organizer/selling", "promoter", "organizer/disputes", "organizer/disputes/:id"),
         "organizer/integrations/keys",
         *("organizer/team", "organizer/audit-log", "teams", "invitations/accept"),
+        "organizer/integrations/webhooks",
         "organizer/integrations/widget",
         *("moderation", "moderation/decisions/:id", "reports/:id", "imprint"),
         *("security-notices/:id", "email-change/:id", "authorization"),

@@ -84,6 +84,7 @@ export const PAGES: Record<Role, string[]> = {
     "organizer/team",
     "organizer/audit-log",
     "organizer/integrations/keys",
+    "organizer/integrations/webhooks",
     "organizer/settings",
     "organizer/integrations/widget",
     "chat",

@@ -35,6 +35,7 @@ export const PAGE_ACCESS: Record<string, [Permission, ("all" | "event")?]> = {
   newCampaign: ["manage-audience", "all"],
   organizerCampaign: ["manage-audience", "all"],
   organizerApiKeys: ["manage-integrations", "all"],
+  organizerWebhooks: ["manage-integrations", "all"],
   organizerWidget: ["manage-integrations", "all"],
   organizerTeam: ["manage-team"],
   organizerAuditLog: ["manage-team"],

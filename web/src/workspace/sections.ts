@@ -18,6 +18,7 @@ export interface Section {
 /** The pages of the integrations section. */
 export const INTEGRATION_TABS: { route: string; label: Key }[] = [
   { route: "organizerApiKeys", label: "integrations.keys" },
+  { route: "organizerWebhooks", label: "integrations.webhooks" },
   { route: "organizerWidget", label: "integrations.widget" },
 ];
 

@@ -7,6 +7,7 @@ import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import AddedBy from "@/workspace/door/AddedBy.vue";
 import MemberKeysNotice from "@/workspace/integrations/keys/MemberKeysNotice.vue";
+import MemberWebhooksNotice from "@/workspace/integrations/webhooks/MemberWebhooksNotice.vue";
 import {
   decideAll,
   isPreselected,
@@ -56,6 +57,7 @@ const { mutate, isLoading } = useMutation({
     <p v-if="member">{{ t("teams.removeHint", { name: member.name }) }}</p>
     <p v-if="member?.role === 'owner'">{{ t("leftovers.ownerHint") }}</p>
     <MemberKeysNotice v-if="member" :user-id="member.userId" />
+    <MemberWebhooksNotice v-if="member" :user-id="member.userId" />
     <QueryResult v-slot="{ data }" :query="leftovers">
       <fieldset v-if="data.items.length" class="stack small">
         <legend class="strong">{{ t("leftovers.choose") }}</legend>
