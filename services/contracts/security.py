@@ -49,3 +49,5 @@ class NoticeKind(StrEnum):
     WITHDRAWAL_SCHEDULED = "withdrawal-scheduled"
     MANY_REFUNDS = "many-refunds"
     DATA_EXPORTED = "data-exported"
+    WEBHOOK_ADDED = "webhook-added"
+    WEBHOOK_PAUSED = "webhook-paused"

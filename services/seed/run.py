@@ -25,6 +25,7 @@ from services.seed import (
     sellers,
     series,
     tables,
+    webhooks,
 )
 from services.seed.api import Api, SeedError, Session
 from services.seed.conversations import CONVERSATIONS
@@ -116,6 +117,7 @@ class Seed:
         if new_accounts:
             await audience.import_subscribers(self._api, self._sessions[SHOWCASE_ORGANIZATION])
             await api_keys.create_key(self._api, self._sessions[SHOWCASE_ORGANIZATION])
+            await webhooks.add_endpoint(self._api, self._sessions[SHOWCASE_ORGANIZATION])
         await self._seed_moderation()
         await campaigns.write_draft(self._api, self._sessions[SHOWCASE_ORGANIZATION])
 

@@ -1,18 +1,26 @@
 """Buys a ticket with clients that openapi-python-client generates from the OpenAPI documents."""
 
+import re
 import subprocess
 import sys
 import uuid
+from collections.abc import Iterator
 from functools import partial
 from importlib import import_module
 from pathlib import Path
 from typing import Any
 
 import pytest
+from aiohttp import test_utils
 
 from api_documents import FOLDER
 from client import PASSWORD, eventually, random_ip_header
 from in_process.backend import Backend
+from servers import free_port
+from services.kit.http.paging import DEFAULT_PAGE_SIZE
+from teams.steps import create_key, verify_email
+from ticketing.live_sale import LiveSale
+from ticketing.webhooks.test_events import free_order
 
 # The default hooks only format the code. The generator knows only one binary media type.
 CONFIG = """
@@ -40,11 +48,14 @@ def generate(service: str, folder: Path) -> None:
     subprocess.run(command, check=True, timeout=120)
 
 
-@pytest.fixture
-def _generated_packages(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.fixture(scope="module")
+def _generated_packages(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    folder = tmp_path_factory.mktemp("clients")
     for service in ("users", "ticketing", "notifications"):
-        generate(service, tmp_path)
-    monkeypatch.syspath_prepend(tmp_path)
+        generate(service, folder)
+    with pytest.MonkeyPatch.context() as monkeypatch:
+        monkeypatch.syspath_prepend(folder)
+        yield
 
 
 async def call(backend: Backend, token: str, operation: str, **arguments: Any) -> Any:
@@ -113,6 +124,37 @@ async def test_generated_client_buys_ticket(backend: Backend) -> None:
 
     problem = await api("ticketing.orders.list_user_orders", user_id=buyer.id, cursor="?")
     assert (problem.code, problem.errors[0].field) == ("invalid", "cursor")
+
+
+@pytest.mark.usefixtures("_generated_packages")
+async def test_example_of_integration_guide_lists_orders_and_verifies_webhooks(
+    backend: Backend,
+) -> None:
+    guide = (FOLDER.parent / "guides/integrate.md").read_text()
+    example: dict[str, Any] = {}
+    exec("".join(re.findall(r"(?ms)^```python\n(.*?)^```", guide)), example)  # noqa: S102 - our own text
+    sale = await LiveSale.open(backend, price=0)
+    club = sale.club
+    await verify_email(backend, club)
+    key = await create_key(backend, club, "read-orders")
+    earlier_ids = [await free_order(sale) for _ in range(DEFAULT_PAGE_SIZE + 1)]
+    port = free_port()
+    body = {"url": f"http://127.0.0.1:{port}/hook", "types": ["order.confirmed"]}
+    secret = (await sale.call("POST", f"/organizations/{club.id}/webhooks", **body))["secret"]
+
+    orders: dict[str, Any] = {}
+    api_url = backend.servers.url("ticketing")
+    app = await example["create_app"](api_url, key["secret"], club.id, secret, orders)
+    assert orders.keys() == set(earlier_ids)
+    async with test_utils.TestClient(test_utils.TestServer(app, port=port)) as receiver:
+        order_id = await free_order(sale)
+
+        async def received() -> Any:
+            return orders.get(order_id)
+
+        assert (await eventually(received)).event_id == sale.event_id
+        forged = {"webhook-id": "msg_1", "webhook-timestamp": "1", "webhook-signature": "v1,AA=="}
+        assert (await receiver.post("/hook", data=b"{}", headers=forged)).status == 401
 
 
 @pytest.mark.long

@@ -2,6 +2,7 @@
 
 import re
 from ipaddress import ip_address
+from urllib.parse import urlsplit
 
 import httpx
 import msgspec
@@ -35,25 +36,25 @@ class WebhookClient:
         self._client = public_client.new_client(exempt_hosts=self._exempt_hosts)
         self._clock = clock
 
-    def checked_host(self, url: str) -> str:
-        """Return a URL's host. The name is resolved and checked again for each request.
+    def check_url(self, url: str) -> None:
+        """Validate an endpoint's URL. Its host is resolved and checked for each request.
 
         Raises:
             InvalidError: the URL is malformed, or can only be a private address.
         """
         try:
             parsed = httpx.URL(url)
+            urlsplit(url)  # `Endpoint.host` must be able to parse it too.
             host = parsed.host and parsed.raw_host.decode()
-        except (httpx.InvalidURL, UnicodeError):
+        except (httpx.InvalidURL, ValueError):
             raise InvalidError("url: expected a valid URL", field="url") from None
         if host in self._exempt_hosts and parsed.scheme == "http":
-            return host
+            return
         if parsed.scheme != "https" or parsed.port is not None or parsed.userinfo:
             message = "url: expected an https URL without a port, user name or password"
             raise InvalidError(message, field="url")
         if not _may_be_public(host):
             raise InvalidError("url: expected a host on the public internet", field="url")
-        return host
 
     async def send(self, endpoint: Endpoint, message: Message) -> Attempt:
         """Send a message once, and return the result."""

@@ -68,6 +68,8 @@ def build(core: Core) -> Webhooks:
         endpoints=endpoints,
         delegations=core.delegations,
         client=client,
+        outbox=core.outbox,
+        transaction=core.transaction,
         clock=core.clock,
     )
     recovery = WebhookRecovery(

@@ -12,6 +12,8 @@ from standardwebhooks import Webhook, WebhookVerificationError
 from client import eventually
 from in_process.backend import Backend
 from recovery.test_revocations import after_target
+from security.steps import notice_email
+from services.contracts.security import NoticeKind
 from services.kit.restore_hooks import Restore
 from services.kit.runtime.clock import utc_now
 from services.ticketing.webhooks.application import management, sender
@@ -125,6 +127,8 @@ async def test_exhausted_delivery_pauses_the_endpoint_and_can_be_replayed(
         (failed,) = await hook.logged(1, attempts=2)
         assert (failed["status"], "nextAttemptAt" in failed) == ("failed", False)
         await wait_for_status(hook, "failing")
+        for kind in (NoticeKind.WEBHOOK_ADDED, NoticeKind.WEBHOOK_PAUSED):
+            assert "127.0.0.1" in str(await notice_email(backend, sale.club, kind))
 
         hook.respond = always(200)
         await hook.send("POST", "test")

@@ -20,16 +20,11 @@ from services.ticketing.webhooks.gateways import WebhookClient
 )
 def test_url_that_is_not_public_https_is_rejected(url: str) -> None:
     with pytest.raises(InvalidError, match=r"^url: "):
-        WebhookClient(allows_loopback=False).checked_host(url)
+        WebhookClient(allows_loopback=False).check_url(url)
 
 
 @pytest.mark.parametrize(
-    ("url", "host"),
-    [
-        ("https://Hooks.Example.com:443/a?b=c", "hooks.example.com"),
-        ("https://bücher.example/", "xn--bcher-kva.example"),
-        ("https://93.184.215.14/", "93.184.215.14"),
-    ],
+    "url", ["https://Hooks.Example.com:443/a?b=c", "https://bücher.example/", "https://8.8.8.8/"]
 )
-def test_public_https_url_is_accepted(url: str, host: str) -> None:
-    assert WebhookClient(allows_loopback=False).checked_host(url) == host
+def test_public_https_url_is_accepted(url: str) -> None:
+    WebhookClient(allows_loopback=False).check_url(url)

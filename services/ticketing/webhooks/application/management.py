@@ -9,7 +9,8 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, NotFoundError, TooManyRequestsError
-from services.kit import audit
+from services.contracts.security import NoticeKind
+from services.kit import audit, security_notices
 from services.kit.delegations import Delegations
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
@@ -91,7 +92,7 @@ class EndpointManagement:
             ConflictError: the organization has too many endpoints (``webhook-limit``).
         """
         check_organization(caller, organization_id)
-        host = self.client.checked_host(request.url)
+        self.client.check_url(request.url)
         caller.check_step_up()
         endpoint = Endpoint(
             id=f"webhook_{uuid.uuid4()}",
@@ -112,7 +113,10 @@ class EndpointManagement:
                 message = f"an organization has at most {MAX_ENDPOINTS} webhook endpoints"
                 raise ConflictError(message, code="webhook-limit")
             await self.endpoints.insert(endpoint)
-            await audit.record_team_action(self.outbox, caller, "webhook.create", endpoint.id, host)
+            await audit.record_team_action(
+                self.outbox, caller, "webhook.create", endpoint.id, endpoint.host
+            )
+            await self._announce(caller, endpoint)
 
         await self.transaction(work)
         await self.recorder.refresh()
@@ -127,7 +131,7 @@ class EndpointManagement:
             InvalidError: the URL is not a public HTTPS URL.
         """
         check_organization(caller, organization_id)
-        host = self.client.checked_host(request.url)
+        self.client.check_url(request.url)
 
         def edited(endpoint: Endpoint) -> Endpoint:
             return replace(
@@ -139,7 +143,7 @@ class EndpointManagement:
                 site=self.site,
             )
 
-        endpoint = await self._edit(caller, endpoint_id, edited, "webhook.update", host)
+        endpoint = await self._edit(caller, endpoint_id, edited, "webhook.update")
         if endpoint.status == "active":
             await self.deliveries.release(endpoint_id, self.clock())
         return endpoint
@@ -160,7 +164,6 @@ class EndpointManagement:
         endpoint_id: str,
         change: Callable[[Endpoint], Endpoint],
         action: str,
-        label: str | None = None,
     ) -> Endpoint:
         async def work() -> Endpoint:
             stored = await self._get(caller, endpoint_id)
@@ -170,20 +173,31 @@ class EndpointManagement:
             await self.revoked.add(stored.revision)
             if endpoint.secret != stored.secret:
                 await self.revoked.add(stored.secret_fingerprint)
-            await audit.record_team_action(self.outbox, caller, action, endpoint_id, label)
+            if endpoint.url != stored.url:
+                await self._announce(caller, endpoint)
+            await audit.record_team_action(self.outbox, caller, action, endpoint_id, endpoint.host)
             return endpoint
 
         return await self.transaction(work)
+
+    async def _announce(self, caller: Identity, endpoint: Endpoint) -> None:
+        await security_notices.request(
+            self.outbox,
+            NoticeKind.WEBHOOK_ADDED,
+            endpoint.organization_id,
+            actor_id=caller.actor_id,
+            target_label=endpoint.host,
+        )
 
     async def delete(self, caller: Identity, organization_id: str, endpoint_id: str) -> None:
         """Delete an endpoint. Its pending deliveries are not sent."""
         check_organization(caller, organization_id)
 
         async def work() -> None:
-            await self._get(caller, endpoint_id)
+            host = (await self._get(caller, endpoint_id)).host
             await self.remove(organization_id, endpoint_id)
             await self.revoked.add(endpoint_id)
-            await audit.record_team_action(self.outbox, caller, "webhook.delete", endpoint_id)
+            await audit.record_team_action(self.outbox, caller, "webhook.delete", endpoint_id, host)
 
         await self.transaction(work)
 
@@ -260,7 +274,7 @@ class EndpointManagement:
         if await self.counters.add(f"webhooks:{caller.user_id}", 1, now) > MANUAL_SENDS_PER_HOUR:
             message = f"at most {MANUAL_SENDS_PER_HOUR} tests and replays in an hour"
             raise TooManyRequestsError(message, retry_after=(60 - now.minute) * 60)
-        await audit.record_team_action(self.outbox, caller, action, endpoint_id)
+        await audit.record_team_action(self.outbox, caller, action, endpoint_id, endpoint.host)
         return endpoint
 
     async def _get(self, caller: Identity, endpoint_id: str) -> Endpoint:

@@ -8,10 +8,13 @@ from datetime import timedelta
 from functools import partial
 from http import HTTPStatus
 
+from services.contracts.security import NoticeKind
 from services.contracts.teams import Permission
+from services.kit import security_notices
 from services.kit.delegations import Delegations
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.webhooks.domain.endpoints import Delivery, Endpoint, EndpointStatus
 from services.ticketing.webhooks.gateways import WebhookClient
 from services.ticketing.webhooks.storage.deliveries import MongoDeliveries
@@ -60,6 +63,8 @@ class Sender:
     endpoints: MongoEndpoints
     delegations: Delegations
     client: WebhookClient
+    outbox: Outbox
+    transaction: Transaction
     clock: Clock = utc_now
     _workers: Counter[str] = field(default_factory=Counter)
 
@@ -117,8 +122,16 @@ class Sender:
             result.status == "failed"
             and not await self.deliveries.has_succeeded_since(endpoint.id, now - FAILING_PERIOD)
         ):
-            await self.endpoints.mark_failing(endpoint)
-            log.info("webhook endpoint paused after failures", endpoint_id=endpoint.id)
+            await self.transaction(partial(self._pause, endpoint))
+
+    async def _pause(self, endpoint: Endpoint) -> None:
+        if await self.endpoints.try_mark_failing(endpoint):
+            await security_notices.request(
+                self.outbox,
+                NoticeKind.WEBHOOK_PAUSED,
+                endpoint.organization_id,
+                target_label=endpoint.host,
+            )
 
     async def _hold(self, endpoint: Endpoint, delivery: Delivery) -> None:
         now = self.clock()

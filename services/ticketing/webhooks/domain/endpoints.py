@@ -6,6 +6,7 @@ import secrets
 import uuid
 from datetime import datetime, timedelta
 from typing import Final, Literal
+from urllib.parse import urlsplit
 
 import msgspec
 from msgspec.structs import replace
@@ -60,6 +61,11 @@ class Endpoint(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
     created_at: datetime
     previous_secret: str | None = None
     previous_secret_expires_at: datetime | None = None
+
+    @property
+    def host(self) -> str:
+        """Names the endpoint in emails and audit entries. The URL's path can contain a token."""
+        return urlsplit(self.url).hostname or ""
 
     @property
     def secret_fingerprint(self) -> str:

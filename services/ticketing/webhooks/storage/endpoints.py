@@ -47,10 +47,12 @@ class MongoEndpoints:
         update = merge_update(endpoint, to_document(endpoint))
         await self._rows.update_one({"_id": endpoint.id}, update, session=mongo.session())
 
-    async def mark_failing(self, endpoint: Endpoint) -> None:
-        """Pause an endpoint, unless it was edited after it was read."""
+    async def try_mark_failing(self, endpoint: Endpoint) -> bool:
+        """Pause an endpoint. Return False if it was paused or edited after it was read."""
         query = {"_id": endpoint.id, "revision": endpoint.revision, "status": "active"}
-        await self._rows.update_one(query, {"$set": {"status": "failing"}})
+        change = {"$set": {"status": "failing"}}
+        result = await self._rows.update_one(query, change, session=mongo.session())
+        return result.matched_count == 1
 
     async def delete(self, endpoint_id: str) -> None:
         """Delete an endpoint, if it exists."""

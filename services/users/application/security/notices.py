@@ -49,6 +49,8 @@ REVIEW_PAGES: Final[Mapping[str, str]] = {
     NoticeKind.CO_HOST_INVITED: "/organizer/audit-log",
     NoticeKind.DATA_EXPORTED: "/organizer/audit-log",
     NoticeKind.MEMBER_LEFT: "/organizer/team",
+    NoticeKind.WEBHOOK_ADDED: "/organizer/integrations/webhooks",
+    NoticeKind.WEBHOOK_PAUSED: "/organizer/integrations/webhooks",
 }
 
 NOTICES = Counter(
