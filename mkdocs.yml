@@ -77,7 +77,9 @@ nav:
           - guides/night-report.md
           - guides/get-paid.md
           - guides/teams.md
+          - guides/integrate.md
           - guides/api-keys.md
+          - guides/webhooks.md
       - Members:
           - guides/find-events.md
           - guides/artists.md
@@ -169,6 +171,7 @@ nav:
           - lifecycle/tickets.md
           - lifecycle/transfers.md
           - lifecycle/waiting-list.md
+          - lifecycle/webhooks.md
           - lifecycle/widget.md
       - API:
           - Overview: api/README.md
