@@ -13,6 +13,7 @@ from client import eventually
 from in_process.backend import Backend
 from recovery.test_revocations import after_target
 from security.steps import notice_email
+from services.contracts.phishing import without_links
 from services.contracts.security import NoticeKind
 from services.kit.restore_hooks import Restore
 from services.kit.runtime.clock import utc_now
@@ -128,7 +129,7 @@ async def test_exhausted_delivery_pauses_the_endpoint_and_can_be_replayed(
         assert (failed["status"], "nextAttemptAt" in failed) == ("failed", False)
         await wait_for_status(hook, "failing")
         for kind in (NoticeKind.WEBHOOK_ADDED, NoticeKind.WEBHOOK_PAUSED):
-            assert "127.0.0.1" in str(await notice_email(backend, sale.club, kind))
+            assert without_links("127.0.0.1") in str(await notice_email(backend, sale.club, kind))
 
         hook.respond = always(200)
         await hook.send("POST", "test")

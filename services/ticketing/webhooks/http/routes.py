@@ -14,6 +14,7 @@ from services.kit.http.expensive_reads import DEEP_PAGES
 from services.kit.http.paging import cursor_window, page_size
 from services.kit.http.teams import team_permission
 from services.ticketing.core.http.parameters import Number, choice
+from services.ticketing.core.http.upgrade import finalizes_upgrade
 from services.ticketing.webhooks.application.feed import FeedReader
 from services.ticketing.webhooks.application.management import EndpointManagement
 from services.ticketing.webhooks.domain.endpoints import DeliveryStatus
@@ -64,6 +65,7 @@ class WebhookController(Controller):
         responses=documented(400, 401, 503, codes={**STEP_UP, 409: ["webhook-limit"]}),
         summary="Create a webhook endpoint",
         operation_id="createWebhook",
+        guards=(finalizes_upgrade,),
         opt=MANAGE,
     )
     async def create(
@@ -230,7 +232,7 @@ class WebhookController(Controller):
 @get(
     "/organizations/{organization_id:str}/webhook-events",
     tags=["webhooks"],
-    guards=[reject_unknown_parameters],
+    guards=[reject_unknown_parameters, finalizes_upgrade],
     security=BEARER,
     responses=documented(400, 401, 403, 503, codes={409: ["cursor-expired"]}),
     summary="List webhook events",
