@@ -21,10 +21,11 @@ from services.kit import audit
 from services.kit.http.teams import OPTION, TeamAccess
 from services.kit.identity import memberships
 from services.kit.messaging import outbox
+from services.users.application.api_keys import models as key_models
 from services.users.application.team_models import Access
 from services.users.storage.audit_log import AUDIT_LOG
 from services.users.storage.teams import MongoTeams
-from teams.steps import acting_for, verified
+from teams.steps import acting_for, create_key, key_auth, verified
 
 GUIDE = Path(__file__).parents[2] / "docs/guides/teams.md"
 OTHER_EVENT = "00000000-0000-4000-8000-000000000001"
@@ -320,3 +321,31 @@ def test_role_reaches_no_route_outside_its_job(role: TeamRole, closed: str) -> N
         name for name, access in DECLARED.items() if access.permissions <= ROLE_PERMISSIONS[role]
     ]
     assert [name for name in reachable if re.search(closed, name)] == []
+
+
+KEY_ROWS = {route: row for route, row in ROWS.items() if DECLARED[route].allows_keys}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("row", KEY_ROWS.values(), ids=KEY_ROWS)
+async def test_route_serves_an_api_key_with_its_permissions_and_audits_the_key(
+    backend: Backend, team_scene: Scene, row: Right, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(memberships, "TIMEOUT_SECONDS", 30)
+    monkeypatch.setattr(key_models, "MAX_KEYS", len(KEY_ROWS))
+    caller = "collaborator" if row.cells["owner"] in {"403", "404"} else "owner"
+    route_case = RouteCase(row.path, caller, row.case, allowed=True)
+    call = await build_request(row.route, team_scene, route_case)
+    organization = call.caller or team_scene.users[caller]
+    key = await create_key(backend, organization, *DECLARED[row.route].permissions)
+
+    url = backend.servers.url(row.service) + call.path
+    headers = {**call.headers, **key_auth(key)}
+    response = await backend.http.request(
+        row.method, url, headers=headers, auth=None, **call.options
+    )
+
+    assert response.is_success or row.cells["owner"] == str(response.status_code) == "409"
+    if response.is_success and is_audited(row):
+        await backend.drain()
+        assert await backend.databases["users"][AUDIT_LOG].find_one({"apiKeyId": key["id"]})
