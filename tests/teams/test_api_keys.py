@@ -11,6 +11,7 @@ import pytest
 import routes
 from client import Person, eventually
 from in_process.backend import Backend
+from realtime_client import connect_error
 from security.steps import notice_email, object_to
 from services.contracts.api_keys import KEY_PERMISSIONS
 from services.contracts.security import STEP_UP_HEADER, NoticeKind
@@ -189,6 +190,12 @@ async def test_every_closed_route_rejects_a_key_with_all_permissions(
             response = await backend.http.request(route.method, url, headers=headers, auth=None)
             assert response.status_code == 403, route.name
             assert "not available to API keys" in response.text, route.name
+
+
+async def test_key_opens_no_socket(backend: Backend, club: Person) -> None:
+    key = await create_key(backend, club, *ALL)
+    error = await connect_error(backend.servers.url("notifications"), token=key["secret"])
+    assert "token" in str(error)
 
 
 def test_routes_that_issue_credentials_or_control_money_are_closed_to_keys() -> None:
