@@ -139,7 +139,7 @@ async def test_example_of_integration_guide_lists_orders_and_verifies_webhooks(
     key = await create_key(backend, club, "read-orders")
     earlier_ids = [await free_order(sale) for _ in range(DEFAULT_PAGE_SIZE + 1)]
     port = free_port()
-    body = {"url": f"http://127.0.0.1:{port}/hook", "types": ["order.confirmed"]}
+    body: dict[str, Any] = {"url": f"http://127.0.0.1:{port}/hook", "types": ["order.confirmed"]}
     secret = (await sale.call("POST", f"/organizations/{club.id}/webhooks", **body))["secret"]
 
     orders: dict[str, Any] = {}

@@ -86,7 +86,7 @@ async def _sell_and_deliver(stack: FaultStack, clients: LoadClients, rng: random
             return {event["data"]["orderId"] for event in hook.accepted} == order_ids
 
         await eventually(is_delivered, seconds=300, every=0.5)
-        await clients.sign_in(club)
+        await clients.sign_in(club)  # Deleting the endpoint needs a token that has not expired.
     assert len(order_ids) == len({event["id"] for event in hook.accepted}) == ORDERS
     assert failures.total() > ORDERS / 2
     report.note(f"{len(hook.requests)} webhook requests, {len(hook.accepted)} accepted")

@@ -216,7 +216,7 @@ async def test_changes_need_step_up_and_ownership_and_have_limits(
         ):
             response = await backend.ticketing(method, url, json=body, headers=club.auth, auth=None)
             assert response.json()["code"] == "step-up-required"
-        private = await hook.send("PUT", **{**BODY, "url": "https://10.0.0.1/"})
+        private = await hook.send("PUT", url="https://10.0.0.1/", types=BODY["types"])
         assert private.json()["errors"][0]["field"] == "url"
         assert (await replace(hook, club=stranger).send("GET", "deliveries")).status_code == 404
         delivery_id = (await hook.send("POST", "test")).json()["id"]

@@ -49,7 +49,10 @@ async def test_every_channel_emits_the_same_event_without_personal_data(backend:
         body = guest.purchase(free_type_id)
         await backend.ticketing("POST", "/checkout-sessions", json=body, headers=await guest.auth())
         await (await office.till()).sell(1)
-        rows = {"ticketTypeId": sale.type_id, "text": "name,code\nAda Lovelace,ABCDEF123456"}
+        rows: dict[str, Any] = {
+            "ticketTypeId": sale.type_id,
+            "text": "name,code\nAda Lovelace,ABCDEF123456",
+        }
         await sale.call("POST", "outside-tickets/imports", source="Tickety", **rows)
         await sale.call("POST", "guests/imports", ticketTypeId=sale.type_id, text="name\nZelda")
         events = await hook.events(6)

@@ -1,7 +1,7 @@
 """Routes for an organization's webhook endpoints and its feed."""
 
 from datetime import timedelta
-from typing import Annotated, get_args
+from typing import Annotated, cast, get_args
 
 from litestar import Controller, delete, get, post, put
 from litestar.di import NamedDependency
@@ -184,7 +184,7 @@ class WebhookController(Controller):
             caller,
             organization_id,
             webhook_id,
-            choice("deliveryStatus", status, DELIVERY_STATUSES),
+            cast("DeliveryStatus | None", choice("deliveryStatus", status, DELIVERY_STATUSES)),
             cursor_window(limit, cursor),
         )
         return WebhookDeliveryPage.of(page, delivery_view)

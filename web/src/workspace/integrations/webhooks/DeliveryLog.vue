@@ -104,6 +104,10 @@ function outcome({ statusCode, error }: Delivery["attempts"][number]): string {
 </template>
 
 <style scoped>
+ul {
+  list-style: none;
+}
+
 li {
   border-block-start: 1px solid var(--line);
 }
