@@ -35,7 +35,7 @@ class WebhookInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True)
     url: Annotated[
         str,
         Meta(min_length=1, max_length=MAX_URL_LENGTH),
-        about("A public HTTPS URL on the default port.", "https://example.com/hooks/tickets"),
+        about("A public HTTPS URL on the default port.", "https://crm.example/hooks/tickets"),
     ]
     types: Annotated[
         list[OrderMessageType],

@@ -42,7 +42,6 @@ const { errors, isSubmitting, submit } = useFormSubmit(
         inputmode="url"
         autocomplete="off"
         autocapitalize="none"
-        placeholder="https://"
         maxlength="1000"
         required
       />
