@@ -168,10 +168,15 @@ test("the widget is unchanged at 320 px if the page restyles every element", asy
   expect(screenshots[1]?.equals(screenshots[0] ?? Buffer.of())).toBe(true);
 });
 
-test("an event that cannot be loaded leaves a message and a link", async ({ page }) => {
+test("an event that is cancelled or cannot be loaded leaves a message and a link", async ({
+  page,
+}) => {
   const draftId = await createEvent(organizer, { status: "DRAFT", title: "Draft" });
   const deletedId = await createEvent(organizer, { title: "Deleted" });
   await edit(deletedId, { status: "CANCELLED" });
+  await embed(page, `event="${deletedId}"`);
+  await expect(widget(page).getByText("This event has been cancelled.")).toBeVisible();
+  await expect(widget(page).getByRole("link")).toHaveText(["Deleted", /^More from/]);
   await api(organizer, "DELETE", `events/${deletedId}`);
   const events = [draftId, deletedId, "search"].map((id) => `event="${id}"`);
   for (const attributes of [...events, 'series="none"', ""]) {
@@ -196,9 +201,7 @@ test("an event that cannot be loaded leaves a message and a link", async ({ page
   await expect(eventPage.getByRole("heading", { name: "Basement Night" })).toBeVisible();
 });
 
-test("the widget follows a series and its night from announcement to cancellation", async ({
-  page,
-}) => {
+test("the widget follows the sale, the tables and the date of a night", async ({ page }) => {
   const title = "<b>Late</b> Night";
   const id = await createEvent(organizer, { title, date: inDays(3), endDate: inDays(3.2) });
   const offer = { price: 0, quantity: 1 };
@@ -208,7 +211,7 @@ test("the widget follows a series and its night from announcement to cancellatio
     await expect(async () => {
       await embed(page, `event="${id}"`);
       await expect(widget(page).getByText(text)).toBeVisible({ timeout: 3_000 });
-    }).toPass();
+    }).toPass({ timeout: 20_000 });
   };
   await show(/On sale from/);
   await expect(widget(page).getByRole("link")).toHaveText([title, "Notify me when sales open"]);
@@ -252,8 +255,4 @@ test("the widget follows a series and its night from announcement to cancellatio
     await show(city);
     await expect(widget(page).locator(".date")).not.toHaveText(times);
   }
-
-  await edit(id, { status: "CANCELLED" });
-  await show("This event has been cancelled.");
-  await expect(widget(page).getByRole("link")).toHaveText([title, /^More from/]);
 });
