@@ -1,5 +1,6 @@
 """Entries of a barred list, and the keys by which they recognize a person (ADR 138)."""
 
+from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 from typing import Final
 
@@ -25,6 +26,7 @@ class Bar(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaul
 
     Args:
         name: the person's name as the organizer entered it. It is shown, and never compared.
+            It is empty if a restore has re-created the entry.
         keys: account IDs, `address_keys` and `ticket_key` values. The organizer never sees them.
         email: the address, if the organizer entered one.
         username: the username, if the organizer entered one.
@@ -49,13 +51,27 @@ def merged(new: Bar, earlier: Bar) -> Bar:
     subject = earlier if new.subject_id is None else new
     return replace(
         earlier,
-        name=new.name,
+        name=new.name or earlier.name,
         reason=new.reason or earlier.reason,
         keys=tuple(sorted({*earlier.keys, *new.keys})),
         expires_at=max(earlier.expires_at, new.expires_at),
         email=new.email or earlier.email,
         username=subject.username,
         subject_id=subject.subject_id,
+    )
+
+
+def with_user_ids(bar: Bar, convert: Callable[[str], str | None]) -> Bar:
+    """Return an entry with converted user IDs, and without anything that the organizer typed."""
+    keys = (key if ":" in key else convert(key) for key in bar.keys)
+    return Bar(
+        id=bar.id,
+        organization_id=bar.organization_id,
+        name="",
+        keys=tuple(filter(None, keys)),
+        created_at=bar.created_at,
+        expires_at=bar.expires_at,
+        subject_id=bar.subject_id and convert(bar.subject_id),
     )
 
 

@@ -54,7 +54,7 @@ class BarView(View, frozen=True, kw_only=True):
     """An entry of a barred list. It has only what the organizer entered."""
 
     id: Annotated[str, about("ID of the entry.")]
-    name: Annotated[str, about("Name of the person.")]
+    name: Annotated[str, about("Name of the person. Empty if a restore has lost it.")]
     reason: Annotated[str, about("Why the person is barred. It can be empty.")]
     email: Annotated[str | None, about("The address, if the entry was made with one.")] = None
     username: Annotated[str | None, about("The username, if the entry was made with one.")] = None

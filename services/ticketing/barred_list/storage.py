@@ -11,7 +11,7 @@ from services.contracts.guest_buyers import is_guest_buyer, order_id_of, recipie
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.storage import mongo
-from services.kit.storage.documents import from_document, to_document
+from services.kit.storage.documents import from_document, merge_update, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.replica import USERS_COLLECTION
 from services.ticketing.barred_list.domain import MAX_ENTRIES, Bar, address_keys, ticket_key
@@ -46,11 +46,19 @@ class MongoBars:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
+        self._users = database[USERS_COLLECTION]
         self._find_by_keys = mongo.SharedRead(self._find_each)
 
-    async def insert(self, bar: Bar) -> None:
-        """Store a new entry."""
-        await self._rows.insert_one(to_document(bar), session=mongo.session())
+    async def try_lock(self, organization_id: str) -> bool:
+        """Conflict with other additions to a list. Return False if its organization is unknown."""
+        query = {"_id": organization_id}
+        result = await self._users.update_one(query, mongo.LOCK, session=mongo.session())
+        return bool(result.matched_count)
+
+    async def save(self, bar: Bar) -> None:
+        """Store an entry that is new or was read in the same transaction."""
+        update = merge_update(bar, to_document(bar))
+        await self._rows.update_one({"_id": bar.id}, update, upsert=True, session=mongo.session())
 
     async def get(self, bar_id: str) -> Bar | None:
         """Return an entry, or None."""

@@ -1,25 +1,23 @@
 """Stores ticket transfers, and their entries in the revocation log."""
 
-import hashlib
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from datetime import datetime, timedelta
 from functools import partial
 
 from pymongo import IndexModel
 
-from services.contracts.guest_buyers import recipient_id as guest_user_id
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, merge_update, to_document
 from services.kit.storage.mongo import Document, Mongo
-from services.kit.storage.replica import USERS_COLLECTION
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.orders import Order, Ticket
-from services.ticketing.core.storage import guest_links, orders
+from services.ticketing.core.storage import orders
 from services.ticketing.core.storage.order_changes import OUTDATED_FIELDS
+from services.ticketing.core.storage.user_digests import UserDigests
 from services.ticketing.tickets.storage.revoked_codes import RevokedTicketCodes
 from services.ticketing.transfers.domain import MAX_OFFERS, TicketTransfer
 
@@ -151,15 +149,15 @@ class MongoTransferLog:
     """Records accepted transfers for a restore. Erasure cannot reach the log, so IDs are hashed."""
 
     def __init__(self, database: Mongo, revoked_codes: RevokedTicketCodes) -> None:
-        self._users = database[USERS_COLLECTION]
-        self._guest_links = database[guest_links.COLLECTION]
+        self._digests = UserDigests(database, "ticket holder")
         self._revocations = Revocations(database, "ticket holder")
         self._revoked_codes = revoked_codes
 
     async def add(self, ticket: Ticket, recipient_id: str) -> None:
         """Record a ticket's latest transfer and the code that it replaced."""
         await self._revoked_codes.add(ticket.id, ticket.generation - 1)
-        await self._revocations.add(f"{ticket.id}:{ticket.transfer_count}:{_digest(recipient_id)}")
+        digest = self._digests.of(recipient_id)
+        await self._revocations.add(f"{ticket.id}:{ticket.transfer_count}:{digest}")
 
     async def restored(self) -> Mapping[str, tuple[int, str]]:
         """Return the number and the recipient's digest of the last transfer, by ticket ID."""
@@ -171,15 +169,4 @@ class MongoTransferLog:
 
     async def user_ids(self, digests: Collection[str]) -> Mapping[str, str]:
         """Return the IDs of the existing users and guest buyers by digest."""
-        if not digests:
-            return {}
-        user_ids = {}
-        for rows, to_user_id in ((self._users, str), (self._guest_links, guest_user_id)):
-            async for row in rows.find({}, {"_id": 1}):
-                if (digest := _digest(user_id := to_user_id(row["_id"]))) in digests:
-                    user_ids[digest] = user_id
-        return user_ids
-
-
-def _digest(user_id: str) -> str:
-    return hashlib.sha256(f"ticket holder:{user_id}".encode()).hexdigest()
+        return await self._digests.user_ids(digests)

@@ -1,9 +1,10 @@
 """The ways around a bar, on a real MongoDB and the payment simulator."""
 
+import asyncio
 from datetime import timedelta
 from functools import partial
 from typing import Any
-from unittest.mock import Mock
+from unittest.mock import AsyncMock, Mock
 
 import pytest
 from msgspec.structs import replace
@@ -102,15 +103,8 @@ async def test_bar_applies_to_events_that_start_before_it_expires_or_is_lifted(
     barred_list = platform.pod.barred_list.management
     with pytest.raises(NotFoundError):
         await barred_list.lift(as_user("theatre"), "theatre", entry.id)
-    backup = await platform.database["bars"].find().to_list()
     await barred_list.lift(as_user(CLUB), CLUB, entry.id)
     await sale.check_out("max")
-
-    await platform.database["bars"].insert_many(backup)
-    log = await platform.database[revocations.COLLECTION].find().to_list()
-    await platform.database[revocations.RESTORED].insert_many(log)
-    await barred_list.reapply_revocations(Mock(), Mock())
-    assert await warned_ids(platform) == set()
 
     await bar(platform, days=1, email=ADDRESS)
     platform.clock.advance(days=1)
@@ -128,9 +122,87 @@ async def test_second_bar_extends_the_entry_and_one_lift_ends_it(platform: Platf
     (entry,) = (await barred_list.list_bars(as_user(CLUB), CLUB, Window(10, 0))).items
     assert entry.expires_at > platform.clock() + timedelta(days=29)
 
-    await barred_list.bars.insert(replace(first, id="bar_concurrent"))
+    await barred_list.bars.save(replace(first, id="bar_concurrent"))
     await barred_list.lift(as_user(CLUB), CLUB, first.id)
     await sale.check_out("max")
+
+
+async def listed(platform: Platform) -> dict[str, Bar]:
+    page = await platform.pod.barred_list.management.list_bars(as_user(CLUB), CLUB, Window(10, 0))
+    return {entry.id: entry for entry in page.items}
+
+
+async def test_concurrent_bars_of_one_person_return_the_same_entry(platform: Platform) -> None:
+    await account(platform, CLUB, "club@example.com")
+
+    entries = await asyncio.gather(*(bar(platform, email=ADDRESS) for _ in range(4)))
+
+    assert {entry.id for entry in entries} == set(await listed(platform))
+    assert len(await listed(platform)) == 1
+
+
+async def restore(platform: Platform, backup: list[Any]) -> set[str]:
+    """Restore the barred lists, run the recovery twice, and return the subjects of its findings."""
+    database = platform.database
+    log = await database[revocations.COLLECTION].find().to_list()
+    for name, rows in (("bars", backup), (revocations.RESTORED, log)):
+        await database[name].delete_many({})
+        await database[name].insert_many(rows)
+    report = AsyncMock()
+    for hook in [*platform.pod.barred_list.feature.reapply_revocations] * 2:
+        await hook(Mock(), report)
+    return {call.args[0].subject for call in report.call_args_list}
+
+
+async def test_restore_repeats_later_bars_and_lifts_without_logging_names(
+    platform: Platform,
+) -> None:
+    sale = await Sale.open(platform, 10)
+    for user_id in (CLUB, "maxim", "evelyn", "anna", "bob"):
+        await account(platform, user_id, f"{user_id}@example.com")
+    lifted = await bar(platform, username="anna")
+    extended = await bar(platform, days=1, username="evelyn")
+    backup = await platform.database["bars"].find().to_list()
+    await bar(platform, days=20, username="evelyn")
+    added = [await bar(platform, username="maxim"), await bar(platform, email=ADDRESS)]
+    for entry in (lifted, await bar(platform, username="bob")):
+        await platform.pod.barred_list.management.lift(as_user(CLUB), CLUB, entry.id)
+    await account(platform, "maxim", "another@example.com")
+
+    assert await restore(platform, backup) == {entry.id for entry in added}
+
+    entries = await listed(platform)
+    assert set(entries) == {extended.id, *(entry.id for entry in added)}
+    assert (entries[extended.id].name, entries[added[0].id].subject_id) == ("Max", "maxim")
+    assert entries[extended.id].expires_at > platform.clock() + timedelta(days=19)
+    for buyer in ("maxim", ADDRESS):
+        with is_barred():
+            await platform.check_out([sale.type_id], buyer)
+    log = str(await platform.database[revocations.COLLECTION].find().to_list())
+    assert [word for word in ("Max", "maxim", "evelyn", "Fight", "@") if word in log] == []
+
+
+async def test_restore_revives_no_merged_entry_and_nothing_that_was_erased(
+    platform: Platform,
+) -> None:
+    barred_list = platform.pod.barred_list.management
+    for user_id in (CLUB, "theatre", "max", "eve"):
+        await account(platform, user_id, f"{user_id}@example.com")
+    await bar(platform, username="max")
+    await bar(platform, email=ADDRESS)
+    backup = await platform.database["bars"].find().to_list()
+    await account(platform, "max", ADDRESS)
+    await barred_list.lift(as_user(CLUB), CLUB, (await bar(platform, username="max")).id)
+    await bar(platform, "theatre", username="max")
+    entry = await bar(platform, username="eve")
+    for user_id in ("theatre", "eve"):
+        await platform.pod.users.delete(user_id)
+
+    await restore(platform, backup)
+
+    (row,) = await platform.database["bars"].find().to_list()
+    assert (row["_id"], row["keys"]) == (entry.id, [mailbox_key("eve@example.com")])
+    assert "subjectId" not in row
 
 
 async def test_bar_cancels_an_unpaid_order_and_a_late_payment_gets_a_warning(

@@ -4,14 +4,13 @@ The provider knows nothing of these transfers. They are therefore written to the
 which a restore takes from the newest backup whatever its target is (ADR 88).
 """
 
-from collections.abc import AsyncIterator
 from datetime import datetime
 from typing import Literal
 
 import msgspec
 
 from services.kit.storage.mongo import Mongo
-from services.kit.storage.revocations import Revocations
+from services.kit.storage.revocations import RevocationRecords
 
 
 class BankTransfer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -30,17 +29,8 @@ class BankTransfer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", om
     currency: str = ""
 
 
-class BankTransferLog:
+class BankTransferLog(RevocationRecords[BankTransfer]):
     """The logged bank transfers of one kind."""
 
     def __init__(self, database: Mongo, kind: Literal["refund", "payout", "repayment"]) -> None:
-        self._revocations = Revocations(database, f"bank {kind}")
-
-    async def add(self, transfer: BankTransfer) -> None:
-        """Log a transfer in the caller's transaction."""
-        await self._revocations.add(msgspec.json.encode(transfer).decode())
-
-    async def restored(self) -> AsyncIterator[BankTransfer]:
-        """Yield the transfers in the backup's log, including those after the restore's target."""
-        async for subject in self._revocations.restored():
-            yield msgspec.json.decode(subject, type=BankTransfer)
+        super().__init__(database, f"bank {kind}", BankTransfer)

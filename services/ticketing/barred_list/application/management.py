@@ -18,11 +18,10 @@ from services.contracts.roles import ORGANIZATION
 from services.kit import audit
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
-from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Transaction
-from services.kit.storage.revocations import Revocations
 from services.ticketing.barred_list import domain
+from services.ticketing.barred_list.application.bar_writer import BarWriter
 from services.ticketing.barred_list.application.checks import BarChecks
 from services.ticketing.barred_list.domain import MAX_ENTRIES, Bar
 from services.ticketing.barred_list.storage import MongoBars, MongoPeople
@@ -55,7 +54,6 @@ class BarManagement:
 
     Args:
         is_verified: returns whether an account has proven its current address.
-        lifted: records lifted bars, so that a restore does not bring them back.
     """
 
     bars: MongoBars
@@ -64,7 +62,7 @@ class BarManagement:
     is_verified: Callable[[str], Awaitable[bool]]
     events: Events
     orders: Orders
-    lifted: Revocations
+    writer: BarWriter
     bulk_guard: BulkGuard
     door_access: DoorAccess
     read_audit: audit.ReadAudit
@@ -103,14 +101,15 @@ class BarManagement:
         bar = replace(bar, keys=tuple(sorted(keys)))
 
         async def work() -> Bar:
+            await self.bars.try_lock(organization_id)
             earlier = await self.bars.list_of_person(bar, now)
             if not earlier and await self.bars.count(organization_id) >= MAX_ENTRIES:
                 message = f"a barred list has at most {MAX_ENTRIES} entries"
                 raise ConflictError(message, code="bar-limit")
-            for entry in earlier:
-                await self.bars.delete(entry.id)
             merged = reduce(domain.merged, earlier, bar)
-            await self.bars.insert(merged)
+            for entry_id in {entry.id for entry in earlier} - {merged.id}:
+                await self.writer.delete(entry_id)
+            await self.writer.save(merged)
             await audit.record_team_action(self.outbox, caller, "bar.add", merged.id)
             return merged
 
@@ -197,8 +196,7 @@ class BarManagement:
                 raise NotFoundError("no such entry")
             others = await self.bars.list_of_person(bar, self.clock())
             for entry_id in {bar_id, *(entry.id for entry in others)}:
-                await self.bars.delete(entry_id)
-                await self.lifted.add(entry_id)
+                await self.writer.delete(entry_id)
                 await audit.record_team_action(self.outbox, caller, "bar.lift", entry_id)
 
         await self.transaction(work)
@@ -217,11 +215,6 @@ class BarManagement:
                 caller, "event.view-barred-tickets", event_id, owner_id=event.creator_id
             )
         return tickets
-
-    async def reapply_revocations(self, _: Restore, __: Report) -> None:
-        """Delete the entries that were lifted after a restore's target."""
-        async for bar_id in self.lifted.restored():
-            await self.bars.delete(bar_id)
 
 
 def _check_organization(caller: Identity, organization_id: str) -> None:
