@@ -388,6 +388,7 @@ class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
       ``bank-transfer`` if an earlier refund that failed is paid by bank transfer, or
       ``dispute-reversed`` if the late win of a dispute cannot restore tickets. Otherwise absent.
     - ``retained``: the part of the returned or resold tickets' price that is not refunded.
+    - ``redeemed``: the price of their redeemed add-ons, which is not refunded either.
     - ``awaitsDispute``: the refund is sent only if an open dispute does not return the money.
     """
 
@@ -400,6 +401,7 @@ class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
     currency: str | None = None
     reason: str | None = None
     retained: float | None = None
+    redeemed: float | None = None
     awaits_dispute: bool | None = None
 
 

@@ -77,6 +77,7 @@ def payout(outcome: str, amount: float = 64.5, netted: float = 0) -> PayoutUpdat
         ({"amount": 5, "reason": "bank-transfer"}, ["sending you €5.00 by bank transfer"]),
         ({"amount": 5, "reason": "holder-returned"}, ["refunding €5.00", "returned by its holder"]),
         ({"amount": 5, "reason": "resold", "retained": 3}, ["less than you paid, so €3.00"]),
+        ({"amount": 5, "reason": "returned", "redeemed": 6}, ["Redeemed add-ons worth €6.00"]),
         ({"amount": 0}, ["were cancelled", "no amount to refund"]),
         ({"amount": 5, "reason": "added-later"}, ["refunding €5.00"]),
     ],
@@ -189,6 +190,7 @@ async def test_move_email_offers_withdrawal_for_14_days(
     text = await only_email(mailroom)
     assert "until 15 May 2030, 12:00 UTC for a full refund" in text
     assert "transferred to you, you can return it under Tickets" in text
+    assert "Tickets for a table can be returned only by its buyer" in text
     assert text.endswith("http://app/en/orders\n")
 
 

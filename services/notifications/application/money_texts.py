@@ -54,6 +54,8 @@ def _refund_sentence_keys(metadata: Mapping[str, Any], refund_key: str) -> list[
     if metadata.get("retained"):
         is_resale = metadata.get("reason") == "resold"
         keys.append("money.retained-after-resale" if is_resale else "money.retained")
+    if metadata.get("redeemed"):
+        keys.append("money.redeemed")
     reason = f"money.refund-reason.{metadata.get('reason')}"
     if TEXTS.has(reason):
         keys.append(reason)

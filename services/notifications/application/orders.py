@@ -260,6 +260,8 @@ def order_metadata(order: Order) -> payloads.OrderMetadata:
             metadata["reason"] = order.reason
         if order.retained:
             metadata["retained"] = order.retained
+        if order.redeemed:
+            metadata["redeemed"] = order.redeemed
         if order.awaits_dispute:
             metadata["awaitsDispute"] = True
     return metadata

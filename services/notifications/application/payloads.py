@@ -164,6 +164,9 @@ class OrderMetadata(TypedDict):
     retained: NotRequired[
         Annotated[float, about("Part of the price that is not refunded after a return or resale.")]
     ]
+    redeemed: NotRequired[
+        Annotated[float, about("Price of the redeemed add-ons, which is not refunded either.")]
+    ]
     awaitsDispute: NotRequired[
         Annotated[bool, about("True if the refund depends on the outcome of an open dispute.")]
     ]

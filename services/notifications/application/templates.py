@@ -179,7 +179,7 @@ def _money_paragraph(item: Item, language: str) -> str:
     values = {}
     if currency := metadata.get("currency"):
         locale = supported_language(language)
-        for name in ("amount", "retained", "netted"):
+        for name in ("amount", "retained", "redeemed", "netted"):
             values[name] = format_currency(metadata.get(name, 0), currency, locale=locale)
     keys = money_texts.sentence_keys(item.kind, metadata, is_before_payout=item.is_before_payout)
     event = item.event

@@ -129,6 +129,8 @@ async def test_return_keeps_the_price_and_the_vat_of_a_redeemed_unit(platform: P
 
     _, credit_note = await receipts(platform)
     assert credit_note.taxes == (Tax(1_000, 1_000, 91), Tax(2_200, 305, 55))
+    (refund,) = await platform.published("payments.order.refunded")
+    assert (refund["payload"]["retained"], refund["payload"]["redeemed"]) == (13.05, 6.1)
     assert await taken(platform) == 1
     await audit(platform)
 

@@ -100,7 +100,9 @@ def order_changed(
             reason = "dispute-reversed"
         elif _count_unrevoked(after) and not _lost_tickets(before, after):
             reason = "amount"  # Also covers a partial refund in the provider's dashboard.
-        retained = max(_retained(after) - _retained(before), 0)
+        unrefunded = max(_retained(after) - _retained(before), 0)
+        redeemed = min(max(_redeemed(after) - _redeemed(before), 0), unrefunded)
+        retained = unrefunded - redeemed
         messages.append(
             OrderRefunded(
                 **ids,
@@ -111,6 +113,7 @@ def order_changed(
                 currency=after.currency,
                 reason="bank-transfer" if by_bank else reason,
                 retained=major(retained, after.currency) if retained else None,
+                redeemed=major(redeemed, after.currency) if redeemed else None,
                 awaits_dispute=bool(after.owed and after.payment.disputed) or None,
             )
         )
@@ -232,6 +235,11 @@ def _guest_order_changed(before: Order | None, after: Order) -> Sequence[Message
 def _retained(order: Order) -> int:
     retained = sum(ticket.retained for ticket in order.tickets if not ticket.is_listed)
     return min(retained, order.refundable)
+
+
+def _redeemed(order: Order) -> int:
+    tickets = (ticket for ticket in order.tickets if not ticket.is_listed)
+    return sum(add_on.retained for ticket in tickets for add_on in ticket.add_ons)
 
 
 def _total_refund(order: Order) -> int:
