@@ -15,6 +15,7 @@ LABELS = {
     "bulkhead": "the limited work, such as expensive reads or calendars: at most 5 per service",
     "certificate": "wallet",
     "consent_source": "checkout, import, address-change",
+    "format": "json, pdf, csv",
     "suppression_reason": "link, settings, organizer, bounce, complaint, erasure",
     "channel": "mail, push",
     "dependency": "dependency name: at most 6",

@@ -81,8 +81,8 @@ class MongoShifts:
         return await self._shifts.count_documents({"deviceId": device_id}, session=mongo.session())
 
     async def count_open(self, event_id: str) -> int:
-        """Count the shifts of an event that are not counted yet."""
-        query = {"eventId": event_id, "count": None}
+        """Count an event's shifts that an active device has opened, until they are counted."""
+        query = {"eventId": event_id, "isOpened": True, "count": None}
         return await self._shifts.count_documents(query, session=mongo.session())
 
     async def has_open_shift(self, device_id: str) -> bool:

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 
+from services.kit.storage.revocations import RevocationRecords, Revocations
 from services.ticketing.accounting.storage.journal import MongoJournal
 from services.ticketing.box_office.application.allotments import DeviceAllotments
 from services.ticketing.box_office.application.device_state import DeviceStates
@@ -12,6 +13,7 @@ from services.ticketing.box_office.application.recording import EntryRecorder
 from services.ticketing.box_office.application.shift_writer import ShiftWriter
 from services.ticketing.box_office.application.use_cases import BoxOfficeUseCases
 from services.ticketing.box_office.application.voids import Voids
+from services.ticketing.box_office.domain.shifts import LoggedCount
 from services.ticketing.box_office.http import Dependencies
 from services.ticketing.box_office.storage import INDEXES, MongoShifts
 from services.ticketing.catalog.application.ticket_type_writer import TicketTypeWriter
@@ -65,6 +67,8 @@ def build(
         devices=devices,
         shifts=shifts,
         shift_writer=shift_writer,
+        decisions=Revocations(core.database, "void decision"),
+        users=core.users,
         ticket_sales=ticket_sales,
         table_balances=table_balances,
         outbox=core.outbox,
@@ -85,6 +89,7 @@ def build(
             shift_writer=shift_writer,
             ticket_sales=ticket_sales,
             table_balances=table_balances,
+            voids=voids,
             outbox=core.outbox,
             transaction=core.transaction,
         ),
@@ -96,6 +101,8 @@ def build(
             devices=devices,
             shifts=shifts,
             shift_writer=shift_writer,
+            counts=RevocationRecords(core.database, "shift count", LoggedCount),
+            users=core.users,
             outbox=core.outbox,
             transaction=core.transaction,
             clock=core.clock,
@@ -107,5 +114,6 @@ def build(
         indexes=[INDEXES],
         jobs={"door allotments": allotments.run, "shift retention": data.run},
         personal_data=[data],
+        reapply_revocations=[voids.reapply_decisions, use_cases.management.reapply_counts],
     )
     return BoxOffice(feature=feature, shifts=shifts)

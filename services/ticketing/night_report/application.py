@@ -8,7 +8,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock
 from services.kit.storage.ports import Replica
 from services.ticketing.box_office.storage import MongoShifts
-from services.ticketing.core.application.event_replica import get_event
+from services.ticketing.core.application.event_replica import get_own_event
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
 from services.ticketing.core.domain.events import Event, User
 from services.ticketing.core.domain.ticket_types import currency_of
@@ -46,8 +46,7 @@ class NightReports:
 
     async def get(self, caller: Identity, event_id: str) -> NightReport:
         """Return an event's current report."""
-        event = await get_event(self.events, event_id, caller.user_id)
-        event.check_seller(caller.user_id)
+        event = await get_own_event(self.events, event_id, caller.user_id)
         currency = await self.orders.currency(event_id)
         sales = await self.snapshot(lambda: self._sales(event_id, event))
         user_ids = {row.account_id for row in sales.adjustments if row.account_id}

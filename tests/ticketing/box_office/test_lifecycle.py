@@ -146,30 +146,6 @@ async def test_erasure_removes_a_member_from_voids_and_deletes_an_organizations_
         assert await night.database[name].count_documents({"eventId": night.event_id}) == 0
 
 
-async def test_phone_that_is_paired_again_after_a_restore_rebuilds_its_shift(night: Night) -> None:
-    database = night.database
-    query = {"$or": [{"eventId": night.event_id}, {"_id": {"$regex": f"^door_{night.event_id}"}}]}
-    names = ("orders", "ticket_types", "allotments", "ledger")
-    names_of_door = ("door_devices", "door_scans", "door_shifts", "door_entries")
-    backup = {name: await database[name].find(query).to_list() for name in names + names_of_door}
-    till = await night.device(can_sell=True)
-    opening = till.entry("open", cashier="Ada", amount=FLOAT)
-    await till.upload(opening)
-    sale = await till.sell(2)
-
-    for name, rows in backup.items():
-        await database[name].delete_many(query)
-        for row in rows:
-            await database[name].insert_one(row)
-
-    assert await till.pay(till.sale(1)) == "unknown-device"
-    paired = await night.device(can_sell=True)
-    paired.shift_id = till.shift_id
-    assert await paired.upload(opening, {**sale, "isOnline": True}) == ["stored", "stored"]
-    assert (await paired.close(FLOAT + 2 * PRICE))["difference"] == 0
-    assert (await night.inside(), await night.stock()) == (2, (98, 0, 2))
-
-
 async def test_phone_that_is_paired_again_continues_its_shift_with_a_new_allotment(
     night: Night,
 ) -> None:

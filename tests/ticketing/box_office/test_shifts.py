@@ -247,6 +247,50 @@ async def test_ended_booking_is_listed_until_its_balance_is_returned(night: Nigh
     assert await bookings(night) == []
 
 
+async def test_balance_of_a_counted_shift_is_paid_back_once_from_another_drawer(
+    night: Night,
+) -> None:
+    order_id = await book_table(night)
+    first = await night.till()
+    second = await night.till()
+    assert await first.pay(balance(first, order_id)) == "accepted"
+    await first.close(FLOAT + BALANCE)
+    assert await second.pay(balance(second, order_id, -BALANCE)) == "price-changed"
+    await night.call("POST", f"/orders/{order_id}/refund")
+    (ticket,) = (await second.post("/door/sync", unsentScans=0)).json()["tickets"]
+    assert ticket["table"]["balanceToReturn"]["amount"] == 300
+
+    assert await first.upload(balance(first, order_id, -BALANCE)) == ["shift-closed"]
+    assert await second.pay(balance(second, order_id, -BALANCE)) == "accepted"
+
+    assert await second.pay(balance(second, order_id, -BALANCE)) == "price-changed"
+    assert await bookings(night) == []
+    assert (await second.close(0))["expected"] == FLOAT - BALANCE
+    assert "door_tables" not in await night.ledger()
+    report = await night.call("GET", "night-report")
+    assert [(row["kind"], row["amount"]) for row in report["adjustments"]] == [("repayment", 300)]
+    (line,) = (line for line in report["lines"] if line["kind"] == "table-balance")
+    assert (line["quantity"], line["revenue"], line["returned"]) == (0, 0, 300)
+    assert "Table balance paid back" in (await night.send("GET", "night-report/csv")).text
+
+
+async def test_balance_that_was_paid_back_is_not_returned_again_by_a_void(night: Night) -> None:
+    order_id = await book_table(night)
+    till = await night.till()
+    payment = balance(till, order_id)
+    repayment = balance(till, order_id, -BALANCE)
+    await till.pay(payment)
+    await night.call("POST", f"/orders/{order_id}/refund")
+    assert await till.upload(repayment, balance(till, order_id, -1)) == ["stored", "wrong-price"]
+
+    path = f"box-office/voids/{await till.void(payment)}/decision"
+    assert error_of(await night.send("POST", path, isApproved=True)) == (409, "balance-returned")
+
+    path = f"box-office/voids/{await till.void(repayment)}/decision"
+    await night.call("POST", path, isApproved=True)
+    assert [item["balanceToReturn"]["amount"] for item in await bookings(night)] == [300]
+
+
 async def test_balance_that_is_uploaded_after_a_no_show_reinstates_it(night: Night) -> None:
     order_id = await book_table(night, holdMinutes=0)
     till = await night.till()

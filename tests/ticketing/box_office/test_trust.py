@@ -43,6 +43,54 @@ async def test_member_who_added_the_selling_device_cannot_approve_its_voids(nigh
     assert (await night.entries(till))[1]["deciderId"] == colleague.id
 
 
+async def test_lead_who_sells_on_the_owners_device_cannot_approve_under_the_same_name(
+    night: Night,
+) -> None:
+    await verify_email(night.backend, night.club)
+    member = await join(night.backend, night.club, "door-lead")
+    colleague = await join(night.backend, night.club, "door-lead")
+    till = await night.device(can_sell=True)
+    await till.upload(till.entry("open", cashier=member.username.upper(), amount=FLOAT))
+    void_id = await till.void(await till.sell(2))
+    path = f"/events/{night.event_id}"
+    device = {"name": "Phone", "kind": "lead", "gateId": "main"}
+    added = await night.backend.ticketing(
+        "POST", f"{path}/door/devices", json=device, headers=acting_for(night.club, colleague)
+    )
+    lead = await night.pair(added.json())
+
+    in_workspace = await night.backend.ticketing(
+        "POST",
+        f"{path}/box-office/voids/{void_id}/decision",
+        json={"isApproved": True},
+        headers=acting_for(night.club, member),
+    )
+    on_device = await lead.post(
+        "void-decisions", voidId=void_id, isApproved=True, decidedBy=member.username
+    )
+
+    assert [error_of(in_workspace), error_of(on_device)] == [(403, "own-shift")] * 2
+    assert (await lead.decide(void_id)).is_success
+    await till.close(FLOAT)
+    account = await night.database["users"].find_one({"_id": colleague.id}) or {}
+    (void,) = (await night.call("GET", "night-report"))["adjustments"]
+    assert void["decidedBy"] == f"Lea ({account.get('name') or colleague.username})"
+
+
+async def test_shifts_of_a_revoked_phone_are_not_open_and_shrink_no_allotment(night: Night) -> None:
+    await night.set_prices({"amount": 15}, quota=100)
+    stolen = await night.device(can_sell=True)
+    await night.call("DELETE", f"door/devices/{stolen.id}")
+    await stolen.upload(stolen.entry("open", cashier="Eve", amount=0))
+
+    till = await night.till()
+
+    report = await night.call("GET", "night-report")
+    assert [shift["cashier"] for shift in report["shifts"]] == ["Ada"]
+    assert (report["openShifts"], report["shiftConflicts"]) == (1, 1)
+    assert await till.allotment() == 33
+
+
 async def test_revoked_device_closes_no_shift_and_changes_no_sum(night: Night) -> None:
     till = await night.till()
     await till.sell(4)

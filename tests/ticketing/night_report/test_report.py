@@ -10,6 +10,7 @@ from typing import Any
 import httpx
 import pypdfium2
 import pytest
+from prometheus_client import REGISTRY
 
 from in_process.backend import Backend
 from services.contracts.languages import LANGUAGES
@@ -27,6 +28,7 @@ from ticketing.tables.test_api import Terrace
 
 night = fixtures.night
 LINE = ("channel", "kind", "name", "price", "tender", "quantity", "revenue", "returned")
+FORMATS = {"json": "", "pdf": "/pdf", "csv": "/csv"}
 DRAWER = ("openingFloat", "cash", "paidIn", "paidOut", "expected", "counted", "difference", "late")
 
 
@@ -381,3 +383,16 @@ async def test_report_follows_each_change_of_a_ticket_and_of_the_event(backend: 
     await backend.restrict("profile", sale.club.id, "suspend")
     assert await figures() == (2, 2, 42)
     assert ["Total", "2", "0", "42.00"] in await csv_of(night)
+
+
+async def test_metric_counts_reports_by_format(night: Night) -> None:
+    def counts() -> list[float]:
+        name = "eventonight_night_reports_total"
+        return [REGISTRY.get_sample_value(name, {"format": key}) or 0 for key in FORMATS]
+
+    before = counts()
+
+    for path in FORMATS.values():
+        assert (await night.send("GET", f"night-report{path}")).is_success
+
+    assert counts() == [count + 1 for count in before]

@@ -1,8 +1,8 @@
 """Lets organizers set door prices, read shifts, and close the shift of a lost phone."""
 
-import uuid
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import NamedTuple
 
 from msgspec.structs import replace
@@ -11,18 +11,29 @@ from services.contracts.errors import ConflictError, NotFoundError
 from services.kit import audit
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
+from services.kit.restore_hooks import Finding, Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Outbox, Transaction
+from services.kit.storage.ports import Outbox, Replica, Transaction
+from services.kit.storage.revocations import RevocationRecords
 from services.ticketing.box_office.application.shift_writer import ShiftWriter
 from services.ticketing.box_office.domain import prices
-from services.ticketing.box_office.domain.entries import Entry, row_id
-from services.ticketing.box_office.domain.shifts import DeviceContact, Shift
+from services.ticketing.box_office.domain.entries import Entry
+from services.ticketing.box_office.domain.shifts import (
+    Count,
+    DeviceContact,
+    LoggedCount,
+    Shift,
+    logged_count,
+)
 from services.ticketing.box_office.storage import MongoShifts
 from services.ticketing.catalog.application.ticket_type_writer import TicketTypeWriter
-from services.ticketing.core.application.event_replica import get_event, lock_own_event
+from services.ticketing.core.application.event_replica import (
+    get_own_event,
+    lock_own_event,
+)
 from services.ticketing.core.application.ports import Events, TicketTypes
 from services.ticketing.core.domain import money
-from services.ticketing.core.domain.events import Event
+from services.ticketing.core.domain.events import Event, User
 from services.ticketing.core.domain.ticket_types import DoorPrice, TicketType
 from services.ticketing.door.storage.devices import MongoDevices
 
@@ -48,6 +59,8 @@ class BoxOfficeManagement:
     devices: MongoDevices
     shifts: MongoShifts
     shift_writer: ShiftWriter
+    counts: RevocationRecords[LoggedCount]
+    users: Replica[User]
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -56,7 +69,7 @@ class BoxOfficeManagement:
         self, caller: Identity, event_id: str
     ) -> tuple[Event, Sequence[TicketType]]:
         """Return an event with its ticket types, except the zones of its tables."""
-        event = await self._event(caller, event_id)
+        event = await get_own_event(self.events, event_id, caller.user_id)
         types = await self.ticket_types.list_by_event(event_id)
         return event, [ticket_type for ticket_type in types if ticket_type.zone is None]
 
@@ -96,7 +109,7 @@ class BoxOfficeManagement:
 
     async def list_shifts(self, caller: Identity, event_id: str, window: Window) -> Page[Shift]:
         """Return a page of an event's shifts, oldest first."""
-        await self._event(caller, event_id)
+        await get_own_event(self.events, event_id, caller.user_id)
         return page_from_lookahead(await self.shifts.list_by_event(event_id, window), window)
 
     async def list_entries(
@@ -107,7 +120,7 @@ class BoxOfficeManagement:
         Raises:
             ConflictError: the shift is open. The caller could be its cashier, who must count first.
         """
-        await self._event(caller, event_id)
+        await get_own_event(self.events, event_id, caller.user_id)
         shift = await self._shift(event_id, shift_id)
         if not shift.is_closed:
             raise ConflictError("the entries are shown after the count", code="shift-open")
@@ -122,7 +135,7 @@ class BoxOfficeManagement:
             InvalidError: the amount is invalid.
             ConflictError: the shift has another count.
         """
-        await self._event(caller, event_id)
+        await get_own_event(self.events, event_id, caller.user_id)
 
         async def work() -> Shift:
             shift = await self._shift(event_id, shift_id)
@@ -134,10 +147,34 @@ class BoxOfficeManagement:
             await audit.record_team_action(
                 self.outbox, caller, "shift.close", shift_id, event_id=event_id
             )
-            entry = self._count_entry(shift, amount)
-            return await self.shift_writer.append(shift, entry, await self._last_contact(shift))
+            count = Count(
+                counted=amount,
+                expected=shift.expected,
+                at=self.clock(),
+                is_by_organizer=True,
+                device=await self._last_contact(shift),
+            )
+            await self.counts.add(logged_count(shift, count))
+            return await self.shift_writer.close(shift, count, count.at)
 
         return await self.transaction(work)
+
+    async def reapply_counts(self, _: Restore, report: Report) -> None:
+        """Repeat the counts that were entered in the workspace after a restore's target."""
+        async for logged in self.counts.restored():
+            if await self.transaction(partial(self._close_again, logged)):
+                await report(Finding(kind="shift count repeated", subject=logged.shift.id))
+
+    async def _close_again(self, logged: LoggedCount) -> bool:
+        event_id = logged.shift.event_id
+        shift = await self.shifts.get(event_id, logged.shift.shift_id) or logged.shift
+        is_erased = await self.users.get(shift.organization_id) is None
+        if shift.is_closed or is_erased or await self.events.get(event_id) is None:
+            return False
+        lost_entries = max(logged.entry_count - shift.counted_entries, 0)
+        count = replace(logged.count, lost_entries=lost_entries)
+        await self.shift_writer.close(shift, count, self.clock())
+        return True
 
     async def _last_contact(self, shift: Shift) -> DeviceContact:
         device = await self.devices.get(shift.event_id, shift.device_id)
@@ -148,26 +185,6 @@ class BoxOfficeManagement:
             unsent_entries=device.unsent_entries,
             allotment=device.allotment,
         )
-
-    def _count_entry(self, shift: Shift, amount: int) -> Entry:
-        entry_id = str(uuid.uuid4())
-        now = self.clock()
-        return Entry(
-            id=row_id(shift.event_id, entry_id),
-            entry_id=entry_id,
-            event_id=shift.event_id,
-            organization_id=shift.organization_id,
-            shift_id=shift.shift_id,
-            kind="close",
-            at=now,
-            received_at=now,
-            amount=amount,
-        )
-
-    async def _event(self, caller: Identity, event_id: str) -> Event:
-        event = await get_event(self.events, event_id, caller.user_id)
-        event.check_seller(caller.user_id)
-        return event
 
     async def _shift(self, event_id: str, shift_id: str) -> Shift:
         shift = await self.shifts.get(event_id, shift_id)

@@ -160,7 +160,7 @@ def _types_by_id(session: DeviceSession) -> Mapping[str, TicketType]:
 
 @dataclass(frozen=True, kw_only=True)
 class TableBalances:
-    """Records the payments of a table's balance on its order, in the caller's transaction."""
+    """Records a table's payments and repayments on its order, in the caller's transaction."""
 
     orders: Orders
     order_writer: OrderWriter
@@ -189,12 +189,27 @@ class TableBalances:
         order = await self.orders.get(entry.order_id or "")
         if order is None or not _is_payable(order, entry):
             return replace(entry, conflict="unknown-booking", order_id=None)
+        if entry.is_repayment:
+            return await self._repay(order, entry)
         due = table_bookings.unpaid_price(order)
         # A payment in excess counts too, because the venue has the money until a void.
         await self._write(order, table_bookings.with_balance_payment(order, entry.id, entry.amount))
         if due <= 0:
             return replace(entry, conflict="already-paid")
         return entry if entry.amount == due else entry.with_conflict("wrong-price")
+
+    async def _repay(self, order: Order, entry: Entry) -> Entry:
+        if -entry.amount > table_bookings.balance_to_return(order):
+            # The party must not owe what a cashier claims to have paid out.
+            return replace(entry, conflict="wrong-price", order_id=None)
+        await self._write(order, table_bookings.with_repayment(order, -entry.amount))
+        return entry
+
+    async def check_voidable(self, void: Entry) -> None:
+        """Raise `ConflictError` if a void would return a balance a second time."""
+        order = await self.orders.get(void.order_id) if void.order_id else None
+        if order is not None and order.table and void.amount > order.table.balance_paid:
+            raise ConflictError("the balance was already paid back", code="balance-returned")
 
     async def void(self, void: Entry) -> None:
         """Remove a payment from its table's booking. Store the void's decision first."""
@@ -217,6 +232,8 @@ class TableBalances:
 def _is_payable(order: Order, balance: Entry) -> bool:
     if order.event_id != balance.event_id or order.table is None:
         return False
+    if balance.is_repayment:
+        return True
     # The party has paid an offline device, so it came. The no-show job reinstates its booking.
     if order.table.state == "no-show" and not balance.is_online:
         return True

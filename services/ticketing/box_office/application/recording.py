@@ -14,6 +14,7 @@ from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.box_office.application.payments import TableBalances, TicketSales
 from services.ticketing.box_office.application.shift_writer import ShiftWriter
+from services.ticketing.box_office.application.voids import Voids
 from services.ticketing.box_office.domain.entries import (
     PAYMENTS,
     Entry,
@@ -39,8 +40,6 @@ ENTRIES = Counter(
     ["kind", "outcome"],
 )
 AUDITED_KINDS = {"open": "shift.open", "close": "shift.close"}
-# The entries that can lower the expected cash.
-ADJUSTMENTS = frozenset({"movement", "void", "abandon"})
 
 
 class EntryReport(msgspec.Struct, frozen=True, kw_only=True):
@@ -82,6 +81,7 @@ class EntryRecorder:
     shift_writer: ShiftWriter
     ticket_sales: TicketSales
     table_balances: TableBalances
+    voids: Voids
     outbox: Outbox
     transaction: Transaction
 
@@ -178,6 +178,8 @@ class EntryRecorder:
         else:
             entry = entry.disregarded(distrust)
         await self.shift_writer.append(shift, entry)
+        if entry.void_state == "pending":
+            await self.voids.repeat_decision(entry.event_id, entry.entry_id)
         if entry.kind in AUDITED_KINDS and entry.conflict is None:
             action = AUDITED_KINDS[entry.kind]
             await audit.record(
@@ -187,7 +189,7 @@ class EntryRecorder:
 
     async def _apply(self, session: DeviceSession, shift: Shift, entry: Entry) -> Entry:
         """Apply an entry of the device that works the shift, and return it with its conflict."""
-        if shift.is_closed and entry.kind in ADJUSTMENTS:
+        if shift.is_complete and entry.is_adjustment:
             # The count has revealed the difference, so this entry could be made to match it.
             return entry.disregarded("shift-closed")
         if entry.target_id is not None:
@@ -199,7 +201,8 @@ class EntryRecorder:
             entry = entry.with_conflict(_dating_problem(session, shift, entry))
         elif entry.kind == "balance":
             entry = await self.table_balances.record(entry)
-        return entry.with_conflict("shift-closed" if shift.is_closed else None)
+        is_late = shift.is_closed if entry.kind == "close" else shift.is_complete
+        return entry.with_conflict("shift-closed" if is_late else None)
 
     async def _with_target(self, void: Entry, target_id: str) -> Entry:
         """Return a void with its payment. An abandoned payment that was stored needs a lead too."""

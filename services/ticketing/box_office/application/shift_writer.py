@@ -1,10 +1,14 @@
 """Writes an entry together with its shift and the ledger."""
 
+import uuid
 from dataclasses import dataclass
+from datetime import datetime
+
+from msgspec.structs import replace
 
 from services.ticketing.accounting.storage.journal import MongoJournal
-from services.ticketing.box_office.domain.entries import Entry
-from services.ticketing.box_office.domain.shifts import DeviceContact, Shift, ledger_changes
+from services.ticketing.box_office.domain.entries import Entry, row_id
+from services.ticketing.box_office.domain.shifts import Count, Shift, ledger_changes
 from services.ticketing.box_office.storage import MongoShifts
 
 
@@ -15,12 +19,27 @@ class ShiftWriter:
     shifts: MongoShifts
     journal: MongoJournal
 
-    async def append(
-        self, shift: Shift, entry: Entry, device: DeviceContact | None = None
-    ) -> Shift:
+    async def append(self, shift: Shift, entry: Entry) -> Shift:
         """Store a new entry, and return its shift as it is stored."""
         await self.shifts.insert_entry(entry)
-        return await self._save(shift, shift.with_entry(entry, device), entry.entry_id)
+        return await self._save(shift, shift.with_entry(entry), entry.entry_id)
+
+    async def close(self, shift: Shift, count: Count, now: datetime) -> Shift:
+        """Store a count from the workspace, and return its shift as it is stored."""
+        entry_id = str(uuid.uuid4())
+        entry = Entry(
+            id=row_id(shift.event_id, entry_id),
+            entry_id=entry_id,
+            event_id=shift.event_id,
+            organization_id=shift.organization_id,
+            shift_id=shift.shift_id,
+            kind="close",
+            at=count.at,
+            received_at=now,
+            amount=count.counted,
+        )
+        await self.shifts.insert_entry(entry)
+        return await self._save(shift, replace(shift.with_entry(entry), count=count), entry_id)
 
     async def remove(self, shift: Shift, disregarded: Entry) -> Shift:
         """Delete a disregarded entry, so that it can be appended again. Return its shift."""

@@ -2,22 +2,27 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import NamedTuple
 
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, ForbiddenError, NotFoundError
+from services.contracts.folding import is_same_name
 from services.kit import audit
 from services.kit.identity.verifier import Identity
+from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Outbox, Transaction
+from services.kit.storage.ports import Outbox, Replica, Transaction
+from services.kit.storage.revocations import Revocations
 from services.ticketing.box_office.application.payments import TableBalances, TicketSales
 from services.ticketing.box_office.application.shift_writer import ShiftWriter
 from services.ticketing.box_office.domain.entries import Decision, Entry
 from services.ticketing.box_office.domain.shifts import Shift
 from services.ticketing.box_office.storage import MongoShifts
-from services.ticketing.core.application.event_replica import get_event
+from services.ticketing.core.application.event_replica import get_own_event
 from services.ticketing.core.application.ports import Events
+from services.ticketing.core.domain.events import User
 from services.ticketing.door.application.device_audit import device_entry
 from services.ticketing.door.application.sessions import DeviceSession
 from services.ticketing.door.storage.devices import MongoDevices
@@ -36,13 +41,18 @@ class Voids:
 
     Deciding raises `NotFoundError` for an unknown void, and `ConflictError` if the opposite has
     been decided. Methods with a caller raise `ForbiddenError` unless the caller created the event.
-    Approving raises it too if the deciding team member added the selling device.
+    Approving raises it too if the approver added the selling device or has the cashier's name.
+
+    Args:
+        decisions: logs each decision, so that a restore cannot reopen the void.
     """
 
     events: Events
     devices: MongoDevices
     shifts: MongoShifts
     shift_writer: ShiftWriter
+    decisions: Revocations
+    users: Replica[User]
     ticket_sales: TicketSales
     table_balances: TableBalances
     outbox: Outbox
@@ -51,7 +61,7 @@ class Voids:
 
     async def list_pending(self, caller: Identity, event_id: str) -> Sequence[PendingVoid]:
         """Return the oldest voids that wait for a decision."""
-        await self._check_seller(caller, event_id)
+        await get_own_event(self.events, event_id, caller.user_id)
         return await self._pending(event_id)
 
     async def list_decidable(self, session: DeviceSession) -> Sequence[PendingVoid]:
@@ -73,7 +83,7 @@ class Voids:
         self, caller: Identity, event_id: str, void_id: str, *, is_approved: bool
     ) -> None:
         """Decide a void in the workspace."""
-        await self._check_seller(caller, event_id)
+        await get_own_event(self.events, event_id, caller.user_id)
         decision = Decision(is_approved=is_approved, at=self.clock(), user_id=caller.acting_user())
 
         async def work() -> None:
@@ -126,13 +136,51 @@ class Voids:
                 raise ConflictError(f"the void is already {void.void_state}", code="void-decided")
             return None
         if decision.is_approved:
+            await self._check_not_cashier(decision, shift)
             await self._check_independent(decision, void)
+            await self.table_balances.check_voidable(void)
+        await self._apply(shift, void, decision)
+        return shift
+
+    async def reapply_decisions(self, _: Restore, __: Report) -> None:
+        """Repeat the decisions that were made after a restore's target."""
+        async for subject in self.decisions.restored():
+            event_id, _separator, void_id = subject.rsplit(":", 2)[0].partition(":")
+            await self.transaction(partial(self.repeat_decision, event_id, void_id))
+
+    async def repeat_decision(self, event_id: str, void_id: str) -> None:
+        """Decide a pending void as before the latest restore, in the caller's transaction."""
+        void = await self.shifts.get_entry(event_id, void_id)
+        if void is None or void.void_state != "pending":
+            return
+        for is_approved in (False, True):
+            decision = Decision(is_approved=is_approved, at=self.clock())
+            is_logged = await self.decisions.is_restored(_log_subject(void, decision))
+            if is_logged and (shift := await self.shifts.get(event_id, void.shift_id)):
+                await self._apply(shift, void, decision)
+                return
+
+    async def _apply(self, shift: Shift, void: Entry, decision: Decision) -> None:
         await self.shift_writer.decide(shift, void, replace(void, decision=decision))
+        await self.decisions.add(_log_subject(void, decision))
         if decision.is_approved and void.target_kind == "sale":
             await self.ticket_sales.void(void)
         elif decision.is_approved:
             await self.table_balances.void(void)
-        return shift
+
+    async def _check_not_cashier(self, decision: Decision, shift: Shift) -> None:
+        """Check the approver's name. A cashier can evade this only by opening under a false one."""
+        if decision.device_id is not None:
+            names = [decision.name]
+        elif decision.user_id != shift.organization_id:
+            user = await self.users.get(decision.user_id or "") or User()
+            names = [user.name, user.username]
+        else:
+            return
+        if any(name and is_same_name(name, shift.cashier) for name in names):
+            raise ForbiddenError(
+                "the cashier of a shift cannot approve its voids", code="own-shift"
+            )
 
     async def _check_independent(self, decision: Decision, void: Entry) -> None:
         """Check that the approver cannot be the cashier. The owner cannot steal its own money."""
@@ -145,10 +193,6 @@ class Voids:
                 message = "the member who added the selling device cannot approve its voids"
                 raise ForbiddenError(message, code="own-device")
 
-    async def _check_seller(self, caller: Identity, event_id: str) -> None:
-        event = await get_event(self.events, event_id, caller.user_id)
-        event.check_seller(caller.user_id)
-
 
 def _may_decide(session: DeviceSession) -> bool:
     return session.device.is_lead and session.device.organization_id == session.event.creator_id
@@ -156,6 +200,11 @@ def _may_decide(session: DeviceSession) -> bool:
 
 def _is_own(device_id: str | None, void: PendingVoid) -> bool:
     return device_id in {void.entry.device_id, void.shift.device_id}
+
+
+def _log_subject(void: Entry, decision: Decision) -> str:
+    # The amount keeps a device from uploading a larger void under the ID of an approved one.
+    return f"{void.id}:{void.amount}:{'approved' if decision.is_approved else 'rejected'}"
 
 
 def _action(decision: Decision) -> str:

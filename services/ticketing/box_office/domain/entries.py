@@ -107,7 +107,7 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         device_id: None for a count by the organizer.
         at: the corrected time at which the cashier recorded the entry.
         is_online: whether the server accepted the payment before the cashier took it.
-        amount: the float, the payment, the count, or the movement (negative if paid out).
+        amount: the float, the count, the payment or the movement. Negative if it is paid out.
         order_id: the order of a sale, or the table booking of a balance.
         replaces_ticket_id: the guest list ticket of a buyer who missed its cut-off.
         cashier: the name that the cashier entered to open the shift.
@@ -140,6 +140,16 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     is_disregarded: bool = False
 
     @property
+    def is_repayment(self) -> bool:
+        """Whether the entry returns a table's balance to its party."""
+        return self.kind == "balance" and self.amount < 0
+
+    @property
+    def is_adjustment(self) -> bool:
+        """Whether the entry can lower the expected cash."""
+        return self.kind in {"movement", "void", "abandon"} or self.is_repayment
+
+    @property
     def void_state(self) -> VoidState | None:
         """The state of a void, or None if the entry cancels nothing."""
         if self.target_kind is None:
@@ -165,7 +175,7 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         if self.kind == "open" and self.conflict != "already-open":
             return totals.plus(Totals(opening_float=self.amount))
         if self.void_state == "approved":
-            voided = Totals(voids=1, voided=self.amount)
+            voided = Totals(voids=1, voided=abs(self.amount))
             return totals.plus(voided).plus(self._payment(self.target_kind), -1)
         return totals.plus(Totals(pending_voids=int(self.void_state == "pending")))
 

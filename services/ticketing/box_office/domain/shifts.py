@@ -30,6 +30,7 @@ class Count(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         expected: the expected cash when the count arrived. Later entries do not change it.
         is_by_organizer: whether the count was entered in the workspace, not on the device.
         device: for a count in the workspace, what was then known of the device.
+        lost_entries: how many earlier entries a restore has lost, and the device may upload again.
     """
 
     counted: int
@@ -37,6 +38,7 @@ class Count(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     at: datetime
     is_by_organizer: bool = False
     device: DeviceContact | None = None
+    lost_entries: int = 0
 
 
 class Shift(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -74,6 +76,16 @@ class Shift(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         return self.count is not None
 
     @property
+    def is_complete(self) -> bool:
+        """Whether a further entry is later than the count."""
+        return self.count is not None and not self.count.lost_entries
+
+    @property
+    def counted_entries(self) -> int:
+        """The number of entries that count. A shift that a revoked phone has opened has none."""
+        return self.entry_count - self.totals.disregarded
+
+    @property
     def expected(self) -> int:
         """The cash that should be in the drawer, including entries that arrived after the count."""
         return self.totals.cash
@@ -87,7 +99,7 @@ class Shift(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         """Return whether an entry proves that its device is the phone that opened the shift."""
         return entry.kind == "open" and self.opening_id in {None, entry.entry_id}
 
-    def with_entry(self, entry: Entry, device: DeviceContact | None = None) -> "Shift":
+    def with_entry(self, entry: Entry) -> "Shift":
         """Return a copy with a new entry. Only the first opening and the first count apply."""
         shift = replace(
             self,
@@ -99,16 +111,13 @@ class Shift(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
             shift = replace(shift, opening_id=entry.entry_id, cashier=entry.cashier)
         if entry.is_disregarded:
             return shift
+        if self.count is not None and self.count.lost_entries:
+            lost_entries = self.count.lost_entries - 1
+            shift = replace(shift, count=replace(self.count, lost_entries=lost_entries))
         if entry.kind == "open" and not self.is_opened:
             return replace(shift, is_opened=True, cashier=entry.cashier, opened_at=entry.at)
         if entry.kind == "close" and self.count is None:
-            count = Count(
-                counted=entry.amount,
-                expected=self.expected,
-                at=entry.at,
-                is_by_organizer=entry.device_id is None,
-                device=device,
-            )
+            count = Count(counted=entry.amount, expected=self.expected, at=entry.at)
             return replace(shift, count=count)
         return shift
 
@@ -120,6 +129,27 @@ class Shift(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def with_decision(self, pending: Entry, decided: Entry) -> "Shift":
         """Return a copy after the decision on one of its voids."""
         return replace(self, totals=self.totals.plus(decided.effect).plus(pending.effect, -1))
+
+
+class LoggedCount(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """A count in the workspace, as the revocation log has it.
+
+    Args:
+        shift: the shift without its entries and names.
+        entry_count: the number of its entries that counted.
+    """
+
+    shift: Shift
+    entry_count: int
+    count: Count
+
+
+def logged_count(shift: Shift, count: Count) -> LoggedCount:
+    """Return what a restore needs to repeat the count of an open shift."""
+    blank = replace(
+        shift, device_name="", cashier="", is_opened=False, entry_count=0, totals=Totals()
+    )
+    return LoggedCount(shift=blank, entry_count=shift.counted_entries, count=count)
 
 
 def balances(shift: Shift) -> Mapping[str, int]:

@@ -89,7 +89,7 @@ class BoxOfficeEntryInput(Input, frozen=True, kw_only=True):
     clock_offset: Annotated[Millis, about("Server time minus device time, in milliseconds.", 0)]
     amount: Annotated[
         Annotated[int, Meta(ge=-MAX_CASH, le=MAX_CASH)] | None,
-        about("The float, the balance, the count, or the movement (negative if paid out).", 2000),
+        about("The float, the count, the balance or the movement. Negative if paid out.", 2000),
     ] = None
     tender: Annotated[Tender | None, about("How a sale or a balance was paid.", "cash")] = None
     lines: Annotated[
@@ -164,7 +164,7 @@ class BoxOfficeEntryInput(Input, frozen=True, kw_only=True):
             report,
             tender=self.tender,
             is_online=self.is_online,
-            amount=self._non_negative_amount(),
+            amount=_required("amount", self.amount),
             order_id=_required("orderId", self.order_id),
         )
 

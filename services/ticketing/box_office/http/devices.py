@@ -15,6 +15,8 @@ from services.ticketing.door.http.device_schemas import MAX_BATCH
 from services.ticketing.door.http.devices import DEVICE_ERRORS, Session, provide_session
 
 BoxOffice = NamedDependency[BoxOfficeUseCases]
+SELF_APPROVALS = ["own-device", "own-shift"]
+DECISION_CONFLICTS = ["void-decided", "balance-returned"]
 PAYMENT_ERRORS = ["sold-out", "price-changed", "not-on-sale", "already-paid", "shift-closed"]
 
 
@@ -50,9 +52,9 @@ class BoxOfficeDeviceController(Controller):
     async def take_payment(
         self, data: JSONBody[schemas.BoxOfficeEntryInput], session: Session, box_office: BoxOffice
     ) -> schemas.BoxOfficeState:
-        """Sell tickets and admit their guests, or take a table's balance. Needs a device token.
+        """Sell tickets and admit their guests, or take or return a table's balance.
 
-        Repeating an entry has no effect.
+        Needs a device token. Repeating an entry has no effect.
         """
         await box_office.recorder.take_payment(session, data.report())
         return schemas.state_view(
@@ -88,7 +90,7 @@ class BoxOfficeDeviceController(Controller):
         responses=documented(
             404,
             503,
-            codes={**DEVICE_ERRORS, 403: ["own-void", "own-device"], 409: ["void-decided"]},
+            codes={**DEVICE_ERRORS, 403: ["own-void", *SELF_APPROVALS], 409: DECISION_CONFLICTS},
         ),
         summary="Decide a void on a lead device",
         operation_id="decideVoidOnDevice",

@@ -11,7 +11,7 @@ from services.kit.http.paging import cursor_window
 from services.kit.http.teams import team_permission
 from services.ticketing.box_office.application.management import PriceRequest
 from services.ticketing.box_office.http import organizer_schemas as schemas
-from services.ticketing.box_office.http.devices import BoxOffice
+from services.ticketing.box_office.http.devices import DECISION_CONFLICTS, SELF_APPROVALS, BoxOffice
 from services.ticketing.core.http.parameters import Number
 from services.ticketing.door.http.organizers import MANAGE_DOOR
 
@@ -146,7 +146,7 @@ class BoxOfficeController(Controller):
         "/voids/{void_id:str}/decision",
         status_code=204,
         opt=MANAGE_DOOR,
-        responses=documented(404, codes={403: ["own-device"], 409: ["void-decided"]}),
+        responses=documented(404, codes={403: SELF_APPROVALS, 409: DECISION_CONFLICTS}),
         summary="Decide a void",
         operation_id="decideVoid",
     )

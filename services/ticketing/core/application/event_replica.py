@@ -18,6 +18,13 @@ async def get_event(events: Events, event_id: str, user_id: str | None) -> Event
     return event
 
 
+async def get_own_event(events: Events, event_id: str, user_id: str | None) -> Event:
+    """Return an event like `get_event`, or raise `ForbiddenError` unless the user created it."""
+    event = await get_event(events, event_id, user_id)
+    event.check_seller(user_id)
+    return event
+
+
 async def lock_own_event(events: Events, event_id: str, user_id: str | None) -> Event:
     """Lock an event for the current transaction, and check that the user created it.
 

@@ -84,6 +84,12 @@ def with_balance_payment(order: Order, entry_id: str, amount: int) -> Order:
     return replace(order, table=booking)
 
 
+def with_repayment(order: Order, amount: int) -> Order:
+    """Return a copy of an order after the box office has paid an amount back. It is no arrival."""
+    booking = order.table and replace(order.table, balance_paid=order.table.balance_paid - amount)
+    return replace(order, table=booking)
+
+
 def with_remaining_payments(order: Order, amounts: Mapping[str, int]) -> Order:
     """Return a copy of an order with the payments that a void leaves, by entry ID, oldest first."""
     booking = order.table and replace(

@@ -86,7 +86,7 @@ class TableBooking(msgspec.Struct, frozen=True, kw_only=True, rename="camel", om
         hold_minutes: the no-show cut-off, as in `Zone`. It is None once no cut-off applies.
         agreed_hold_minutes: the zone's cut-off at the time of the booking, which a move restores.
         released_ticket_ids: the tickets that a no-show has cancelled.
-        balance_paid: the sum of the payments at the box office that were not voided.
+        balance_paid: the payments at the box office that were not voided, less repayments.
         balance_entry_id: the latest of them. It shows that the party has come, so a move clears it.
     """
 

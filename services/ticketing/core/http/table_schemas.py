@@ -36,7 +36,7 @@ class TableBookingView(TableSeatView, frozen=True, kw_only=True):
     price: Annotated[MoneyView, about("Price of the table, including the deposit.")]
     deposit: Annotated[MoneyView, about("Part of `price` that is paid online, less refunds.")]
     balance_due: Annotated[MoneyView, about("Part of `price` that is still due at the door.")]
-    balance_paid: Annotated[MoneyView, about("What the box office has taken.")]
+    balance_paid: Annotated[MoneyView, about("What the box office has taken, less repayments.")]
     balance_to_return: Annotated[
         MoneyView, about("Part of `balancePaid` that the venue has to give back.")
     ]
@@ -80,6 +80,9 @@ class DoorTableView(View, frozen=True, kw_only=True):
     table_name: TableName = None
     party_size: PartySize
     balance_due: Annotated[MoneyView, about("What the box office has to take. 0 once paid.")]
+    balance_to_return: Annotated[
+        MoneyView | None, about("What the box office has to pay back, if anything.")
+    ] = None
     is_no_show: Annotated[bool, about("Whether the table was released after the cut-off.")] = False
 
 
@@ -88,11 +91,13 @@ def door_table_view(order: Order) -> DoorTableView | None:
     booking = order.table
     if booking is None:
         return None
+    to_return = table_bookings.balance_to_return(order)
     return DoorTableView(
         order_id=order.id,
         zone_name=booking.zone_name,
         table_name=booking.table_name,
         party_size=booking.party_size,
         balance_due=money(table_bookings.balance_due(order), order.currency),
+        balance_to_return=money(to_return, order.currency) if to_return else None,
         is_no_show=booking.state == "no-show",
     )

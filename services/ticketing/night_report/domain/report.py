@@ -13,7 +13,9 @@ from services.ticketing.door.domain.reports import Headcount
 
 LineKind = Literal["ticket", "add-on", "table-deposit", "table-balance"]
 TableState = Literal["expected", "arrived", "no-show", "cancelled", "balance-to-return"]
-AdjustmentKind = Literal["paid-in", "paid-out", "void", "pending-void", "rejected-void"]
+AdjustmentKind = Literal[
+    "paid-in", "paid-out", "repayment", "void", "pending-void", "rejected-void"
+]
 MAX_ADJUSTMENTS: Final = 500
 ONLINE_TENDER: Final = "online"
 # The tenders that carry money, in the order in which the report lists them.
@@ -105,7 +107,7 @@ class ShiftRow(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Adjustment(msgspec.Struct, frozen=True, kw_only=True):
-    """A cash movement or a void of a counted shift. The amount is never negative."""
+    """A cash movement, a repayment or a void of a counted shift. The amount is never negative."""
 
     kind: AdjustmentKind
     at: datetime
@@ -116,8 +118,8 @@ class Adjustment(msgspec.Struct, frozen=True, kw_only=True):
 
     @property
     def account_id(self) -> str | None:
-        """The user who decided the void in the workspace."""
-        return self.decision.user_id if self.decision and not self.decision.device_id else None
+        """The user who decided the void in the workspace, or who added the deciding device."""
+        return self.decision.user_id if self.decision else None
 
 
 class TableRow(msgspec.Struct, frozen=True, kw_only=True):
@@ -176,12 +178,18 @@ class DeviceRow(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Sales(msgspec.Struct, frozen=True, kw_only=True):
-    """The part of a report that comes from the orders and the shifts."""
+    """The part of a report that comes from the orders and the shifts.
+
+    Args:
+        shifts: the shifts with an entry that counts.
+        shift_conflicts: the entries with a conflict, including those of the other shifts.
+    """
 
     channels: Sequence[ChannelRow]
     lines: Sequence[Line]
     add_ons: Sequence[AddOnRow]
     shifts: Sequence[ShiftRow]
+    shift_conflicts: int
     adjustments: Sequence[Adjustment]
     tables: Sequence[TableRow]
     hosts: Sequence[HostRow]
@@ -240,10 +248,15 @@ class NightReport(msgspec.Struct, frozen=True, kw_only=True):
     user_names: Mapping[str, str]
 
     def decided_by(self, adjustment: Adjustment) -> str | None:
-        """Return the name of the lead or the user who decided a void, unless it was erased."""
-        if adjustment.account_id:
-            return self.user_names.get(adjustment.account_id)
-        return adjustment.decision.name or None if adjustment.decision else None
+        """Return the name of the user who decided a void, unless it was erased.
+
+        A device accepts any name, so the team member who added it follows in parentheses.
+        """
+        typed_name = adjustment.decision.name if adjustment.decision else ""
+        user_name = self.user_names.get(adjustment.account_id or "")
+        if typed_name and user_name and adjustment.account_id != self.event.creator_id:
+            return f"{typed_name} ({user_name})"
+        return typed_name or user_name
 
     @property
     def walk_ins(self) -> int:
@@ -262,7 +275,7 @@ class NightReport(msgspec.Struct, frozen=True, kw_only=True):
         return Caveats(
             open_shifts=sum(shift.takings is None for shift in shifts),
             pending_voids=sum(shift.pending_voids for shift in shifts),
-            shift_conflicts=sum(shift.conflicts for shift in shifts),
+            shift_conflicts=self.sales.shift_conflicts,
             closed_without_device=sum(shift.is_closed_without_device for shift in shifts),
             unsent_scans=sum(device.unsent_scans for device in self.devices),
         )

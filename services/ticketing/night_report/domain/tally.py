@@ -103,7 +103,8 @@ class Tally:
         """Add a payment of a counted shift, or subtract one that was voided."""
         if entry.is_disregarded:
             return
-        if entry.shift_id in self._counted_ids and (entry.kind == "movement" or entry.void_state):
+        is_listed = entry.kind == "movement" or entry.is_repayment or entry.void_state
+        if is_listed and entry.shift_id in self._counted_ids:
             self._adjustments.append(_adjustment(entry, self._cashiers[entry.shift_id]))
         is_void = entry.void_state == "approved"
         kind = entry.target_kind if is_void else entry.kind
@@ -119,7 +120,7 @@ class Tally:
             item = Item(
                 channel=channels.DOOR, kind=kind, name=name, price=price, tender=entry.tender
             )
-            charged = 0 if is_void else amount
+            charged = 0 if is_void else max(amount, 0)
             self._lines[item].update(
                 quantity=sign * quantity, charged=charged, revenue=sign * amount
             )
@@ -129,7 +130,8 @@ class Tally:
             add("ticket", line.type_name, line.unit_price, line.quantity, amount)
         if kind == "balance":
             booking = self._bookings.get(entry.order_id)
-            add("table-balance", booking[1].zone_name if booking else "", None, 1, entry.amount)
+            zone_name = booking[1].zone_name if booking else ""
+            add("table-balance", zone_name, None, -1 if entry.amount < 0 else 1, entry.amount)
             self._balances[entry.order_id] += sign * entry.amount
 
     def result(self) -> Sales:
@@ -149,7 +151,8 @@ class Tally:
             channels=self._channel_rows(lines),
             lines=sorted(lines, key=_line_position),
             add_ons=self._add_on_rows(),
-            shifts=list(map(_shift_row, self._shifts)),
+            shifts=[_shift_row(shift) for shift in self._shifts if shift.counted_entries],
+            shift_conflicts=sum(shift.totals.conflicts for shift in self._shifts),
             adjustments=sorted(largest, key=lambda row: row.at),
             tables=self._table_rows(),
             hosts=self._host_rows(),
@@ -218,9 +221,13 @@ class Tally:
 
 
 def _adjustment(entry: Entry, cashier: str) -> Adjustment:
-    movement: AdjustmentKind = "paid-out" if entry.amount < 0 else "paid-in"
+    kind: AdjustmentKind = "paid-out" if entry.amount < 0 else "paid-in"
+    if entry.void_state:
+        kind = VOID_KINDS[entry.void_state]
+    elif entry.is_repayment:
+        kind = "repayment"
     return Adjustment(
-        kind=VOID_KINDS[entry.void_state] if entry.void_state else movement,
+        kind=kind,
         at=entry.at,
         cashier=cashier,
         amount=abs(entry.amount),

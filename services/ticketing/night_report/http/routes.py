@@ -13,6 +13,7 @@ from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.download_links import Download
 from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.teams import team_permission
+from services.kit.runtime.metrics import Counter
 from services.ticketing.core.domain.events import venue_zone
 from services.ticketing.core.http.csv import (
     BYTE_ORDER_MARK,
@@ -28,6 +29,11 @@ from services.ticketing.night_report.domain.report import NightReport
 from services.ticketing.night_report.gateways.layout import Amount, Cell, sections_of
 from services.ticketing.night_report.http.schemas import NightReportView, report_view
 
+REPORTS = Counter(
+    "eventonight_night_reports_total",
+    "Night reports that were built, by format: json, pdf or csv.",
+    ["format"],
+)
 Reports = NamedDependency[NightReports]
 
 
@@ -54,7 +60,9 @@ class NightReportController(Controller):
 
         No amount includes a shift that is still open, because its cashier must count first.
         """
-        return report_view(event_id, await night_reports.get(caller, event_id))
+        report = await night_reports.get(caller, event_id)
+        REPORTS.labels("json").inc()
+        return report_view(event_id, report)
 
     @Download()
     @ExpensiveRead()
@@ -70,7 +78,9 @@ class NightReportController(Controller):
         self, event_id: FromPath[str], caller: Caller, night_reports: Reports
     ) -> Response[bytes]:
         """Return the current report in the language of the reader's profile."""
-        return document(await night_reports.pdf(caller, event_id), f"night-report-{event_id}.pdf")
+        content = await night_reports.pdf(caller, event_id)
+        REPORTS.labels("pdf").inc()
+        return document(content, f"night-report-{event_id}.pdf")
 
     @Download()
     @ExpensiveRead()
@@ -87,6 +97,7 @@ class NightReportController(Controller):
     ) -> Response[str]:
         """Return the tables of the PDF in English. Each follows an empty line and its title."""
         report = await night_reports.export(caller, event_id)
+        REPORTS.labels("csv").inc()
         headers = {"Content-Disposition": f'attachment; filename="night-report-{event_id}.csv"'}
         text = BYTE_ORDER_MARK + "".join(map(csv_line, _records(report)))
         return Response(text, headers=headers, media_type=CSV)

@@ -107,14 +107,16 @@ class NightShiftView(View, frozen=True, kw_only=True):
 
 
 class NightAdjustmentView(View, frozen=True, kw_only=True):
-    """A cash movement or a void of a counted shift."""
+    """A cash movement, the repayment of a table's balance, or a void of a counted shift."""
 
     kind: Annotated[AdjustmentKind, about("What happened. A `void` was approved.")]
     at: Annotated[Timestamp, about("When the cashier recorded it.")]
     cashier: Annotated[str, about("Name of the cashier. Empty after 90 days.")]
     amount: Annotated[float, about("The cash that was moved, or the payment of a void.")]
     reason: Annotated[str, about("The cashier's reason, if any. Empty after 90 days.")]
-    decided_by: Annotated[str | None, about("Name of the person who decided the void.")] = None
+    decided_by: Annotated[
+        str | None, about("Who decided the void, and which member added their device.")
+    ] = None
 
 
 class NightTableView(View, frozen=True, kw_only=True):

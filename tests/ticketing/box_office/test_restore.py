@@ -1,0 +1,117 @@
+"""What a restore does to shifts, counts and decisions on voids."""
+
+from collections.abc import AsyncIterator, Awaitable, Callable
+from unittest.mock import AsyncMock, Mock
+
+import pytest
+
+from services.kit.storage import revocations
+from services.ticketing.box_office import wiring
+from ticketing.box_office import night as fixtures
+from ticketing.box_office.harness import FLOAT, PRICE
+from ticketing.box_office.night import Night
+from ticketing.wiring import UseCases, core_on
+
+night = fixtures.night
+COLLECTIONS = (
+    *("orders", "ticket_types", "allotments", "ledger"),
+    *("door_devices", "door_scans", "door_shifts", "door_entries"),
+)
+Restore = Callable[[], Awaitable[None]]
+BackUp = Callable[[], Awaitable[Restore]]
+
+
+@pytest.fixture
+async def back_up(night: Night) -> AsyncIterator[BackUp]:
+    """Yield a function that backs up the event's data, and returns the restore of that backup."""
+    database = night.database
+    query = {"$or": [{"eventId": night.event_id}, {"_id": {"$regex": f"^door_{night.event_id}"}}]}
+    logged = {"_id": {"$regex": night.event_id}}
+    pod = UseCases(core_on(database))
+    pod.wire(None)
+    built = wiring.build(pod.core, order_writer=pod.order_writer, ticket_type_writer=Mock())
+
+    async def create() -> Restore:
+        backup = {name: await database[name].find(query).to_list() for name in COLLECTIONS}
+
+        async def restore() -> None:
+            for name in COLLECTIONS:
+                await database[name].delete_many(query)
+            backup[revocations.RESTORED] = await database["revocations"].find(logged).to_list()
+            for name, rows in backup.items():
+                for row in rows:
+                    await database[name].replace_one({"_id": row["_id"]}, row, upsert=True)
+            for hook in [*built.feature.reapply_revocations] * 2:
+                await hook(Mock(), AsyncMock())
+
+        return restore
+
+    yield create
+    await database[revocations.RESTORED].delete_many(logged)
+
+
+async def test_phone_that_is_paired_again_after_a_restore_rebuilds_its_shift(
+    night: Night, back_up: BackUp
+) -> None:
+    restore = await back_up()
+    till = await night.till()
+    sale = await till.sell(2)
+
+    await restore()
+
+    assert await till.pay(till.sale(1)) == "unknown-device"
+    paired = await night.device(can_sell=True)
+    paired.shift_id = till.shift_id
+    assert await paired.upload(till.opening, {**sale, "isOnline": True}) == ["stored", "stored"]
+    assert (await paired.close(FLOAT + 2 * PRICE))["difference"] == 0
+    assert (await night.inside(), await night.stock()) == (2, (98, 0, 2))
+
+
+async def test_restore_reopens_no_void_even_if_the_device_uploads_it_again(
+    night: Night, back_up: BackUp
+) -> None:
+    till = await night.till()
+    sales = [await till.sell(quantity) for quantity in (1, 2, 3, 4)]
+    voids = [till.entry("void", targetId=sale["id"], reason="Left") for sale in sales[:3]]
+    await till.upload(voids[0])
+    restore = await back_up()
+    await till.upload(*voids)
+    for void, is_approved in zip(voids, (True, False, True), strict=True):
+        await night.call("POST", f"box-office/voids/{void['id']}/decision", isApproved=is_approved)
+
+    await restore()
+
+    assert await night.inside() == 9
+    assert await till.upload(*voids[:2]) == ["duplicate", "stored"]
+    await till.upload({**voids[2], "targetId": sales[3]["id"]})
+    states = {void["id"]: void["state"] for void in (await till.sync())["shift"]["voids"]}
+    assert [states[void["id"]] for void in voids] == ["approved", "rejected", "pending"]
+
+
+@pytest.mark.parametrize("is_shift_lost", [False, True])
+async def test_restore_repeats_a_count_and_accepts_only_the_entries_before_it(
+    night: Night, back_up: BackUp, *, is_shift_lost: bool
+) -> None:
+    till = await night.device(can_sell=True)
+    restore = await back_up()
+    opening = till.entry("open", cashier="Ada", amount=FLOAT)
+    await till.upload(opening)
+    restore = restore if is_shift_lost else await back_up()
+    sale = {**await till.sell(2), "isOnline": True}
+    movement = till.entry("movement", amount=-500, reason="Ice")
+    await till.upload(movement)
+    path = f"box-office/shifts/{till.shift_id}/count"
+    counted = await night.call("POST", path, counted=100)
+    ledger = await night.ledger()
+
+    await restore()
+
+    assert (await night.send("POST", path, counted=125)).status_code == 409
+    assert (await till.upload(opening, sale, movement))[1:] == ["stored", "stored"]
+    assert (await night.shifts())[0]["result"] == counted["result"]
+    assert await night.ledger() == ledger
+    assert await till.upload(till.entry("movement", amount=-2_500, reason="Ice")) == [
+        "shift-closed"
+    ]
+    log = await night.database["revocations"].find({"_id": {"$regex": night.event_id}}).to_list()
+    assert [word for word in ("Ada", "Phone", "Ice") if word in str(log)] == []
