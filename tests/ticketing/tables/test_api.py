@@ -168,6 +168,35 @@ async def test_hidden_event_offers_no_table_and_suspension_hides_names(terrace: 
     assert [party["name"] for party in await terrace.parties()] == [""]
 
 
+async def test_suspended_organizer_still_holds_and_seats_a_party(terrace: Terrace) -> None:
+    sale = terrace.sale
+    path = f"table-bookings/{(await terrace.book())['id']}"
+    await sale.backend.restrict("profile", sale.club.id, "suspend")
+
+    await sale.call("PUT", f"{path}/cut-off", holdMinutes=600)
+    await sale.call("PUT", f"{path}/table", tableName="Booth")
+    party = await sale.call("PUT", f"{path}/arrival")
+
+    assert (party["name"], party["booking"]["state"]) == ("", "arrived")
+
+
+async def test_suspended_buyer_cancels_the_table_after_a_move(terrace: Terrace) -> None:
+    sale = terrace.sale
+    order = await terrace.book()
+    await sale.edit(days=7)
+    await sale.backend.restrict("profile", terrace.buyer.id, "suspend")
+
+    response = await sale.backend.ticketing(
+        "POST",
+        f"/orders/{order['id']}/return",
+        json={"expectedAmount": 100, "ticketIds": [ticket["id"] for ticket in order["tickets"]]},
+        headers=terrace.buyer.auth,
+    )
+
+    assert response.is_success, response.text
+    assert await terrace.parties() == []
+
+
 async def test_erased_buyer_keeps_the_table_without_a_name(terrace: Terrace) -> None:
     backend = terrace.sale.backend
     await terrace.book()

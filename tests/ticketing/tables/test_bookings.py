@@ -22,6 +22,7 @@ from services.ticketing.door.domain.settings import to_millis
 from services.ticketing.guest_list.domain import Invitation
 from services.ticketing.payments.gateways.stripe import _session_params
 from ticketing import money_harness
+from ticketing.money_audit import audit
 from ticketing.money_harness import CLUB, WITH_FEE, Platform, as_user
 from ticketing.simulation_door import Entrance
 from ticketing.tables.lounge import BOOTH, EVENT, RATE, SMALL, Lounge, zone_terms
@@ -211,6 +212,30 @@ async def test_disputed_booking_keeps_its_table_until_the_dispute_is_lost(
     await platform.run_jobs()
 
     assert (await platform.order(order.id)).payment.refunded == 10_000
+
+
+@pytest.mark.parametrize("outcome", ["won", "lost"])
+async def test_disputed_no_show_is_reinstated_only_if_the_deposit_stays(
+    platform: Platform, outcome: str
+) -> None:
+    lounge = await Lounge.open(platform)
+    order = await lounge.book(4)
+    platform.simulator.sessions.dispute(order.payment.id, "needs_response")
+    await platform.run_jobs()
+    await lounge.wait(hours=CUT_OFF_HOURS)
+    assert await lounge.state(order) == NO_SHOW
+
+    platform.simulator.sessions.dispute(order.payment.id, outcome)
+    await platform.run_jobs()
+
+    if outcome == "won":
+        await lounge.arrive(order)
+        assert await lounge.state(order) == ("arrived", {"ACTIVE"})
+    else:
+        with pytest.raises(ConflictError, match="refunded"):
+            await lounge.arrive(order)
+    assert (await platform.order(order.id)).payment.refunded == 0
+    await audit(platform)
 
 
 async def test_cancellation_refunds_the_deposit_and_causes_no_no_show(platform: Platform) -> None:

@@ -16,7 +16,7 @@ from services.kit.runtime.poller import Poller
 from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.core.application import outgoing_messages
 from services.ticketing.core.application.door_access import DoorAccess
-from services.ticketing.core.application.event_replica import get_event
+from services.ticketing.core.application.event_replica import get_own_event
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
 from services.ticketing.core.domain import holders, table_bookings
@@ -91,7 +91,7 @@ class BookingUseCases:
         self, caller: Identity, event_id: str, window: Window
     ) -> tuple[Sequence[Order], int]:
         """Return a page of the confirmed bookings and no-shows, and their number."""
-        event = await self._own_event(caller, event_id)
+        event = await get_own_event(self.events, event_id, caller.user_id)
         zone_ids = [
             item.id for item in await self.ticket_types.list_by_event(event_id) if item.zone
         ]
@@ -156,7 +156,7 @@ class BookingUseCases:
         change: Callable[[Order, Event], Awaitable[Order]],
     ) -> Order:
         async def work() -> Order:
-            event = await self._own_event(caller, event_id)
+            event = await get_own_event(self.events, event_id, caller.user_id)
             order = await self.orders.get(order_id)
             if order is None or order.table is None or order.event_id != event_id:
                 raise NotFoundError("no such table booking")
@@ -166,11 +166,6 @@ class BookingUseCases:
             return self._as_seen(changed, event)
 
         return await self.transaction(work)
-
-    async def _own_event(self, caller: Identity, event_id: str) -> Event:
-        event = await get_event(self.events, event_id, caller.user_id)
-        event.check_seller(caller.user_id)
-        return event
 
     def _as_seen(self, order: Order, event: Event) -> Order:
         return holders.without_names(order) if self.door_access.hides_names(event) else order

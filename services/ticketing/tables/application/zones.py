@@ -8,7 +8,7 @@ from services.contracts import texts
 from services.contracts.errors import NotFoundError
 from services.kit.identity.verifier import Identity
 from services.ticketing.catalog.application.ticket_types import Terms, TicketTypeUseCases
-from services.ticketing.core.application.event_replica import get_event
+from services.ticketing.core.application.event_replica import get_own_event
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
 from services.ticketing.core.domain.table_bookings import bookings_of
 from services.ticketing.core.domain.ticket_types import TicketType
@@ -44,8 +44,7 @@ class ZoneUseCases:
 
     async def list_by_venue(self, caller: Identity, event_id: str) -> list[ZoneOffer]:
         """Return the latest zone of each name that the caller's other events have at the venue."""
-        event = await get_event(self.events, event_id, caller.user_id)
-        event.check_seller(caller.user_id)
+        event = await get_own_event(self.events, event_id, caller.user_id)
         types = await self.tables.list_venue_zones(event) if event.location_name else []
         latest: dict[str, ZoneOffer] = {}
         for item in types:

@@ -19,6 +19,7 @@ from services.ticketing.core.http.budgets import DOOR_READS
 from services.ticketing.core.http.parameters import Number
 from services.ticketing.core.http.schemas import OrderNumber
 from services.ticketing.core.http.table_schemas import TableBookingView, table_booking_view
+from services.ticketing.door.http.organizers import MANAGE_DOOR
 from services.ticketing.tables import domain
 from services.ticketing.tables.application.bookings import BookingUseCases
 from services.ticketing.tables.http.zone_schemas import HoldMinutes, Name
@@ -96,7 +97,7 @@ class TableBookingController(Controller):
         ),
         summary="Assign a table",
         operation_id="assignTable",
-        opt=team_permission(Permission.MANAGE_DOOR),
+        opt=MANAGE_DOOR,
     )
     async def assign(
         self,
@@ -114,7 +115,7 @@ class TableBookingController(Controller):
         responses=documented(400, 401, 403, 404, 503, codes={409: ["no-table"]}),
         summary="Hold a table for longer",
         operation_id="holdTable",
-        opt=team_permission(Permission.MANAGE_DOOR),
+        opt=MANAGE_DOOR,
     )
     async def hold(
         self,
@@ -134,7 +135,7 @@ class TableBookingController(Controller):
         ),
         summary="Record the arrival of a party",
         operation_id="recordTableArrival",
-        opt=team_permission(Permission.MANAGE_DOOR),
+        opt=MANAGE_DOOR,
     )
     async def record_arrival(
         self,

@@ -9,7 +9,6 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import type { EventTimes } from "@/kit/time";
-import { useIsOrganizerSuspended } from "@/moderation/status";
 import { useZones, type Zone } from "@/ticketing/tables/zones";
 import { doorKey, eventParams, useRefresh } from "@/workspace/door/queries";
 import BookingRow from "@/workspace/tables/BookingRow.vue";
@@ -32,7 +31,6 @@ const list = useInfiniteQuery({
 });
 const parties = computed(() => uniqueItems(list.data.value, ({ orderId }) => orderId));
 const refresh = useRefresh();
-const isSuspended = useIsOrganizerSuspended();
 useFocusFallback(useTemplateRef("section"));
 
 function partiesOf({ id }: Zone) {
@@ -55,7 +53,7 @@ function freeTables(zone: Zone, ownId: string): Zone["tables"] {
         <p>
           <button type="button" class="button" @click="refresh">{{ t("tables.refresh") }}</button>
         </p>
-        <fieldset v-for="zone in data" :key="zone.id" class="stack small" :disabled="isSuspended">
+        <fieldset v-for="zone in data" :key="zone.id" class="stack small">
           <legend>{{ zone.name }}</legend>
           <p class="quiet small">
             {{ t("tables.booked", { count: zone.bookedTables, total: zone.tables.length }) }}
