@@ -11,7 +11,7 @@ from services.kit import audit
 from services.kit.erasure import Erased
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Outbox, Transaction
-from services.ticketing.core.application.event_replica import get_event
+from services.ticketing.core.application.event_replica import get_own_event
 from services.ticketing.core.application.orders import ERASURE_INTERVAL_SECONDS
 from services.ticketing.core.application.ports import Events
 from services.ticketing.core.application.scopes import Scopes
@@ -47,7 +47,7 @@ class HostUseCases:
         self, caller: Identity, event_id: str
     ) -> tuple[Sequence[HostUsage], Event]:
         """Return the hosts that apply to an event with their guests at it, and the event."""
-        event = await self._own_event(caller, event_id)
+        event = await get_own_event(self.events, event_id, caller.user_id)
         return (await self.hosts.allowances(event_id, event)).usage(), event
 
     async def save(
@@ -61,7 +61,7 @@ class HostUseCases:
             InvalidError: the name is invalid, or the event is not part of a series.
             ConflictError: the scope has too many hosts.
         """
-        event = await self._own_event(caller, event_id)
+        event = await get_own_event(self.events, event_id, caller.user_id)
         scope = next((item for item in _scopes(event_id, event) if kind_of(item) == kind), None)
         if scope is None:
             raise InvalidError("scope: the event is not part of a series", field="scope")
@@ -88,7 +88,7 @@ class HostUseCases:
 
     async def delete(self, caller: Identity, event_id: str, host_id: str) -> None:
         """Remove a host from the host's whole scope. The guests stay on their lists."""
-        event = await self._own_event(caller, event_id)
+        event = await get_own_event(self.events, event_id, caller.user_id)
 
         async def work() -> None:
             host = await self.hosts.get(host_id)
@@ -99,11 +99,6 @@ class HostUseCases:
             await audit.record_team_action(self.outbox, caller, "event.remove-guest-host", event_id)
 
         await self.transaction(work)
-
-    async def _own_event(self, caller: Identity, event_id: str) -> Event:
-        event = await get_event(self.events, event_id, caller.user_id)
-        event.check_seller(caller.user_id)
-        return event
 
 
 def _scopes(event_id: str, event: Event) -> list[Scope]:

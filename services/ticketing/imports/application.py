@@ -17,7 +17,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
 from services.ticketing.audience.application.management import AudienceUseCases, Declaration
-from services.ticketing.core.application.event_replica import get_event
+from services.ticketing.core.application.event_replica import get_own_event
 from services.ticketing.core.application.ports import Events, HourlyCounters, TicketTypes
 from services.ticketing.core.domain.issuing import RowResult
 from services.ticketing.guest_hosts.domain import name_key
@@ -141,8 +141,7 @@ class Importer:
         return await self._run(caller, columns.CONTACTS, upload, contacts.addresses, target)
 
     async def _type_names(self, caller: Identity, event_id: str, choice: TypeChoice) -> TypeNames:
-        event = await get_event(self.events, event_id, caller.user_id)
-        event.check_seller(caller.user_id)
+        await get_own_event(self.events, event_id, caller.user_id)
         all_types = await self.ticket_types.list_by_event(event_id)
         types = [ticket_type for ticket_type in all_types if ticket_type.zone is None]
         type_ids = {ticket_type.id for ticket_type in types}

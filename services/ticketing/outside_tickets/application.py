@@ -17,7 +17,7 @@ from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Restrictions, Transaction
 from services.kit.storage.revocations import Revocations
-from services.ticketing.core.application.event_replica import get_event
+from services.ticketing.core.application.event_replica import get_own_event
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.orders import ERASURE_INTERVAL_SECONDS
 from services.ticketing.core.application.ports import Events, EventTransaction, TicketTypes
@@ -60,7 +60,7 @@ class OutsideTicketUseCases:
 
     async def totals(self, caller: Identity, event_id: str) -> Sequence[SourceTotals]:
         """Return the totals of each source of an event."""
-        await self._own_event(caller, event_id)
+        await get_own_event(self.events, event_id, caller.user_id)
         return await self.outside_tickets.totals(event_id)
 
     async def import_rows(
@@ -80,7 +80,7 @@ class OutsideTicketUseCases:
             InvalidError: the source's name is invalid.
             ConflictError: the event accepts no guests, or its sales are stopped.
         """
-        event = await self._own_event(caller, event_id)
+        event = await get_own_event(self.events, event_id, caller.user_id)
         source = texts.line("source", source, domain.MAX_SOURCE)
         known = (item.source for item in await self.outside_tickets.totals(event_id))
         source = next((name for name in known if is_same_name(name, source)), source)
@@ -204,7 +204,7 @@ class OutsideTicketUseCases:
     async def _cancel(
         self, caller: Identity, event_id: str, load: Callable[[], Awaitable[Sequence[Order]]]
     ) -> int:
-        await self._own_event(caller, event_id)
+        await get_own_event(self.events, event_id, caller.user_id)
 
         async def work() -> int:
             orders = await load()
@@ -231,11 +231,6 @@ class OutsideTicketUseCases:
         if order is not None and order.version < version:
             after = domain.cancelled(order) if order.status == "COMPLETED" else order
             await self.order_writer.write(order, replace(after, version=version))
-
-    async def _own_event(self, caller: Identity, event_id: str) -> Event:
-        event = await get_event(self.events, event_id, caller.user_id)
-        event.check_seller(caller.user_id)
-        return event
 
 
 @dataclass(frozen=True, kw_only=True)

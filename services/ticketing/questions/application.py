@@ -15,7 +15,10 @@ from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.catalog.application.ticket_types import TicketTypeUseCases
-from services.ticketing.core.application.event_replica import get_event, lock_own_event
+from services.ticketing.core.application.event_replica import (
+    get_own_event,
+    lock_own_event,
+)
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.orders import ERASURE_INTERVAL_SECONDS
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
@@ -50,8 +53,7 @@ class QuestionUseCases:
             ForbiddenError: the caller did not create the event.
             NotFoundError: no such event.
         """
-        event = await get_event(self.events, event_id, caller.user_id)
-        event.check_seller(caller.user_id)
+        event = await get_own_event(self.events, event_id, caller.user_id)
         return event.questions, await self.ticket_types.list_by_event(event_id)
 
     async def replace_all(

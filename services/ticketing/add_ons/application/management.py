@@ -16,7 +16,10 @@ from services.ticketing.add_ons.domain.sales import Conflict, Tally
 from services.ticketing.add_ons.domain.terms import AddOnSetup, Terms
 from services.ticketing.add_ons.storage import MongoAddOnOrders
 from services.ticketing.catalog.application.ticket_types import TicketTypeUseCases
-from services.ticketing.core.application.event_replica import get_event, lock_own_event
+from services.ticketing.core.application.event_replica import (
+    get_own_event,
+    lock_own_event,
+)
 from services.ticketing.core.application.ports import Events, TicketTypes
 from services.ticketing.core.domain.add_ons import MAX_ADD_ONS, AddOn
 from services.ticketing.core.storage.add_ons import MongoAddOns
@@ -70,7 +73,7 @@ class AddOnUseCases:
                 add-ons, or the caller may not charge.
         """
         await self.ticket_type_use_cases.ensure_replicated(event_id)
-        await self._check_seller(caller, event_id)
+        await get_own_event(self.events, event_id, caller.user_id)
         if terms.price:
             await self._check_may_charge(caller)
 
@@ -93,7 +96,7 @@ class AddOnUseCases:
 
     async def change(self, caller: Identity, event_id: str, add_on_id: str, terms: Terms) -> AddOn:
         """Replace an add-on's terms. `create` and `AddOnSetup.applied_to` have the errors."""
-        await self._check_seller(caller, event_id)
+        await get_own_event(self.events, event_id, caller.user_id)
         # An organizer whose account was restricted must still be able to stop or correct a sale.
         if terms.price and not (await self._get(event_id, add_on_id)).price:
             await self._check_may_charge(caller)
@@ -131,7 +134,7 @@ class AddOnUseCases:
 
     async def sales(self, caller: Identity, event_id: str) -> AddOnSales:
         """Return all of an event's add-ons with their sales."""
-        await self._check_seller(caller, event_id)
+        await get_own_event(self.events, event_id, caller.user_id)
         add_ons = await self.add_ons.list_by_event(event_id)
         tally = Tally()
         if add_ons:
@@ -145,9 +148,6 @@ class AddOnUseCases:
             conflicts=conflicts[:MAX_CONFLICTS],
             device_names={device.id: device.name for device in devices},
         )
-
-    async def _check_seller(self, caller: Identity, event_id: str) -> None:
-        (await get_event(self.events, event_id, caller.user_id)).check_seller(caller.user_id)
 
     async def _check_may_charge(self, caller: Identity) -> None:
         if self.require_verified_email:
