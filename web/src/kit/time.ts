@@ -92,6 +92,14 @@ export function formatDateTime(text: string): string {
   return getFormatter({ dateStyle: "medium", timeStyle: "short" }).format(parseUtc(text));
 }
 
+/** Formats a timestamp in the venue's time zone, which it names if the viewer's clock differs. */
+export function formatVenueDateTime(text: string, timeZone: string | null | undefined): string {
+  if (!timeZone) return formatDateTime(text);
+  const time = parseUtc(text);
+  const formatter = getFormatter({ dateStyle: "medium", timeStyle: "short", timeZone });
+  return `${formatter.format(time)}${zoneSuffix(time, timeZone)}`;
+}
+
 /** Formats a relative time such as `5 minutes ago`, or the date if it is over a week from now. */
 export function formatRelativeTime(text: string, now = serverNow()): string {
   const minutes = Math.round((parseUtc(text).getTime() - now) / MINUTE);

@@ -45,3 +45,11 @@ test.each([
   const { formatRelativeTime } = await importInZone("Europe/Rome");
   expect(formatRelativeTime(new Date(then).toISOString(), Date.parse(now))).toBe(expected);
 });
+
+test.each([
+  ["Europe/Berlin", "17 Oct 2026, 22:00"],
+  ["America/New_York", "17 Oct 2026, 22:00 CEST"],
+])("shows a deadline in the venue's zone to a viewer in %s", async (zone, expected) => {
+  const { formatVenueDateTime } = await importInZone(zone);
+  expect(formatVenueDateTime("2026-10-17T20:00:00", "Europe/Rome")).toBe(expected);
+});

@@ -210,6 +210,24 @@ describe("offline", () => {
     await expect(tab.takeBalance(BALANCE, "card")).resolves.toMatchObject({ stage: "sent" });
   });
 
+  it("lists the balance of an ended booking as an amount to pay back", async () => {
+    const euros = (amount: number) => ({ amount, currency: "EUR" });
+    const booking = { zoneName: "VIP", partySize: 2, balanceDue: euros(0) };
+    const ended = { typeId: "A", revoked: "refunded" } as const;
+    door.pages = [
+      [
+        { ...ended, id: "1", table: { ...booking, orderId: "order", balanceToReturn: euros(200) } },
+        { ...ended, id: "2", table: { ...booking, orderId: "settled" } },
+      ],
+    ];
+    await tab.synchronize();
+    const { listBalances } = await import("@/ticketing/box-office/tables");
+
+    const balances = await listBalances((await tab.readDevice())!, state);
+
+    expect(balances).toEqual([{ ...BALANCE, amount: -20_000 }]);
+  });
+
   it("uploads an expired device's entries before it deletes them", async () => {
     await sell(1);
     door.failures.sync = { status: 401, code: "device-expired" };

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The tables whose balance is due. */
+/** The tables whose balance is due or to be paid back. */
 import { onMounted, shallowRef } from "vue";
 import { t } from "@/kit/language";
 import { formatMinor } from "@/ticketing/box-office/amounts";
@@ -25,7 +25,12 @@ onMounted(async () => (balances.value = await listBalances(device, state)));
     @click="emit('select', balance)"
   >
     {{
-      [balance.tableLabel, balance.name, formatMinor(balance.amount, state)]
+      [
+        balance.tableLabel,
+        balance.name,
+        balance.amount < 0 && t("tables.balanceToReturn"),
+        formatMinor(balance.amount, state),
+      ]
         .filter(Boolean)
         .join(" · ")
     }}

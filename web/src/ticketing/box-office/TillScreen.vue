@@ -84,9 +84,8 @@ function sell(tender: Tender, reason?: string): void {
 }
 
 function takeBalance(balance: Balance, tender: Tender): void {
-  run(async () =>
-    confirmation(t("till.done.balance"), await recording.takeBalance(balance, tender)),
-  );
+  const title = t(balance.amount < 0 ? "till.done.repayment" : "till.done.balance");
+  run(async () => confirmation(title, await recording.takeBalance(balance, tender)));
 }
 
 function requestVoid(entry: StoredEntry, reason: string): void {
@@ -232,7 +231,8 @@ watch(
       <template v-else-if="dialog?.kind === 'balance'">
         <p class="strong">{{ dialog.balance.tableLabel }}</p>
         <p class="amount number">{{ formatMinor(dialog.balance.amount, state) }}</p>
-        <p v-if="snapshot.isOffline" class="notice">{{ t("till.balanceOffline") }}</p>
+        <p v-if="dialog.balance.amount < 0" class="notice">{{ t("till.repaymentHint") }}</p>
+        <p v-else-if="snapshot.isOffline" class="notice">{{ t("till.balanceOffline") }}</p>
         <div class="tools">
           <button
             v-for="tender in ['card', 'cash'] as const"

@@ -7,7 +7,7 @@ import { database as doorDatabase, type Device } from "@/ticketing/scanner/store
 
 export interface Balance {
   orderId: string;
-  /** In minor units. */
+  /** In minor units. It is negative if the box office pays it back. */
   amount: number;
   tableLabel: string;
   /** A guest's name. Only a lead device has it. */
@@ -29,25 +29,40 @@ export async function isPaidHere({ syncedAt = 0 }: Device, orderId: string): Pro
 export async function balanceOf(
   device: Device,
   state: BoxOfficeState,
-  { table, name }: Ticket,
+  ticket: Ticket,
 ): Promise<Balance | undefined> {
-  if (!table?.balanceDue.amount || (await isPaidHere(device, table.orderId))) return undefined;
+  return unsettled(device, state, ticket, ticket.table?.balanceDue.amount);
+}
+
+async function unsettled(
+  device: Device,
+  state: BoxOfficeState,
+  { table, name }: Ticket,
+  amount: number | undefined,
+): Promise<Balance | undefined> {
+  if (!table || !amount || (await isPaidHere(device, table.orderId))) return undefined;
   return {
     orderId: table.orderId,
-    amount: toMinor(table.balanceDue.amount, state),
+    amount: toMinor(amount, state),
     tableLabel: [table.zoneName, table.tableName].filter(Boolean).join(" · "),
     name,
   };
 }
 
-/** Returns all balances that are due, ordered by zone and table. */
+/** Returns all balances that are due or to be paid back, ordered by zone and table. */
 export async function listBalances(device: Device, state: BoxOfficeState): Promise<Balance[]> {
   const bookings = new Map<string, Ticket>();
   for (const ticket of await (await doorDatabase()).getAll("tickets")) {
-    if (ticket.table && !ticket.revoked) bookings.set(ticket.table.orderId, ticket);
+    const { table, revoked } = ticket;
+    if (table && (!revoked || table.balanceToReturn)) bookings.set(table.orderId, ticket);
   }
   const balances = await Promise.all(
-    [...bookings.values()].map((ticket) => balanceOf(device, state, ticket)),
+    [...bookings.values()].map((ticket) => {
+      const toReturn = ticket.table?.balanceToReturn;
+      return toReturn
+        ? unsettled(device, state, ticket, -toReturn.amount)
+        : balanceOf(device, state, ticket);
+    }),
   );
   return balances
     .filter((balance) => balance !== undefined)

@@ -34,6 +34,7 @@ export interface TableBooking {
   tableName?: string;
   partySize: number;
   balanceDue: { amount: number; currency: string };
+  balanceToReturn?: { amount: number; currency: string };
   isNoShow?: boolean;
 }
 

@@ -5,7 +5,7 @@ import type { Event } from "@/events/queries";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
-import { formatDateTime } from "@/kit/time";
+import { formatVenueDateTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
 import ContactOrganizer from "@/ticketing/guest-checkout/ContactOrganizer.vue";
 import { typeName } from "@/ticketing/offers";
@@ -97,7 +97,7 @@ function confirm(): void {
             {{
               t(`returns.reason.${quote.reason}`, {
                 percent: quote.percent,
-                moment: formatDateTime(quote.validUntil),
+                moment: formatVenueDateTime(quote.validUntil, event?.timeZone),
               })
             }}
           </p>

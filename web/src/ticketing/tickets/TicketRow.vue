@@ -99,7 +99,7 @@ const note = computed(() => {
       <TransferTicket v-if="showsTransfer" :ticket="ticket" :transfer="transfer" />
       <ResellTicket v-if="showsResale" :ticket="ticket" />
       <ReturnTicket v-if="showsReturn" :ticket="ticket" />
-      <ReturnReceivedTicket v-if="showsRefund" :ticket="ticket" />
+      <ReturnReceivedTicket v-if="showsRefund" :ticket="ticket" :time-zone="event?.timeZone" />
     </div>
   </li>
 </template>

@@ -5,7 +5,7 @@ import { computed, ref } from "vue";
 import { body, ticketing } from "@/api/client";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
-import { formatDateTime } from "@/kit/time";
+import { formatVenueDateTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
 import { withoutRevocationToast } from "@/notifications/toasts";
 import { buyerHeaders } from "@/ticketing/guest-checkout/deviceOrders";
@@ -13,7 +13,7 @@ import { dropCachedCode } from "@/ticketing/tickets/offlineCache";
 import { isNotRefundable, returnErrorMessage } from "@/ticketing/tickets/returns";
 import type { Ticket } from "@/ticketing/types";
 
-const { ticket } = defineProps<{ ticket: Ticket }>();
+const { ticket } = defineProps<{ ticket: Ticket; timeZone: string | null | undefined }>();
 
 const cache = useQueryCache();
 const isOpen = ref(false);
@@ -63,7 +63,7 @@ function confirm(): void {
           {{
             t(`transfers.returnReason.${terms.reason}`, {
               percent: terms.percent,
-              moment: formatDateTime(terms.validUntil),
+              moment: formatVenueDateTime(terms.validUntil, timeZone),
             })
           }}
         </p>

@@ -27,10 +27,14 @@ const { mutate: lift } = useMutation({
     const params = { path: { ...organizationPath(), bar_id: id } };
     return body(ticketing.DELETE("/organizations/{organization_id}/bars/{bar_id}", { params }));
   },
-  onSuccess: (_, { name }) => showToast(t("barred.lifted", { name })),
+  onSuccess: (_, bar) => showToast(t("barred.lifted", { name: nameOf(bar) })),
   onError: (error) => showToast(errorText(error), "bad"),
   onSettled: useRefresh(),
 });
+
+function nameOf({ name }: Bar): string {
+  return name || t("barred.nameLost");
+}
 
 function describe({ email, username, expiresAt }: Bar): string {
   const date = new Date(expiresAt).toLocaleDateString(locale.value, { dateStyle: "medium" });
@@ -54,14 +58,14 @@ function describe({ email, username, expiresAt }: Bar): string {
         <li v-for="bar in bars" :key="bar.id" class="row apart">
           <div class="details">
             <p class="strong">
-              <bdi>{{ bar.name }}</bdi>
+              <bdi>{{ nameOf(bar) }}</bdi>
             </p>
             <p v-if="bar.reason" class="small">{{ bar.reason }}</p>
             <p class="quiet small">{{ describe(bar) }}</p>
           </div>
           <ConfirmButton
             :label="t('barred.lift')"
-            :subject="bar.name"
+            :subject="nameOf(bar)"
             :warning="t('barred.liftHint')"
             @confirm="lift(bar)"
           />

@@ -89,6 +89,7 @@ export function priceTable(report: NightReport): Table {
 const ADJUSTMENTS = {
   "paid-in": "nightReport.paidIn",
   "paid-out": "nightReport.paidOut",
+  repayment: "till.done.repayment",
   void: "till.void.approved",
   "pending-void": "till.void.pending",
   "rejected-void": "till.void.rejected",
