@@ -223,7 +223,8 @@ describe("offline", () => {
     await tab.synchronize();
     const { listBalances } = await import("@/ticketing/box-office/tables");
 
-    const balances = await listBalances((await tab.readDevice())!, state);
+    const device = await tab.readDevice();
+    const balances = device && (await listBalances(device, state));
 
     expect(balances).toEqual([{ ...BALANCE, amount: -20_000 }]);
   });
