@@ -1,6 +1,7 @@
 """The ways around a bar, on a real MongoDB and the payment simulator."""
 
 import asyncio
+import dataclasses
 from datetime import timedelta
 from functools import partial
 from typing import Any
@@ -134,8 +135,27 @@ async def listed(platform: Platform) -> dict[str, Bar]:
 
 async def test_concurrent_bars_of_one_person_return_the_same_entry(platform: Platform) -> None:
     await account(platform, CLUB, "club@example.com")
+    barred_list = platform.pod.barred_list.management
+    # Transactions that create a collection would conflict even without the lock.
+    await barred_list.lift(as_user(CLUB), CLUB, (await bar(platform, email=ADDRESS)).id)
+    barrier = asyncio.Barrier(2)
 
-    entries = await asyncio.gather(*(bar(platform, email=ADDRESS) for _ in range(4)))
+    async def overlapping(work: Any) -> Any:
+        """Start both transactions on a snapshot without any entry."""
+        waits = [barrier.wait]
+
+        async def attempt() -> Any:
+            await barred_list.bars.count(CLUB)
+            if waits:
+                await waits.pop()()
+            return await work()
+
+        return await barred_list.transaction(attempt)
+
+    add = dataclasses.replace(barred_list, transaction=overlapping).add
+    request = BarRequest("Max", platform.clock() + timedelta(days=1), email=ADDRESS)
+
+    entries = await asyncio.gather(*(add(as_user(CLUB), CLUB, request) for _ in range(2)))
 
     assert {entry.id for entry in entries} == set(await listed(platform))
     assert len(await listed(platform)) == 1
