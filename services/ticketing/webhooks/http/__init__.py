@@ -17,7 +17,7 @@ PARAMETERS: Parameters = {
     "webhook_id": described("ID of a webhook endpoint.", f"webhook_{EXAMPLE_ID}", format="id"),
     "delivery_id": described("ID of a webhook delivery.", f"delivery_{EXAMPLE_ID}", format="id"),
     "deliveryStatus": described(
-        "Return only the deliveries with this status.", "failed", enum=list(DELIVERY_STATUSES)
+        "Return only the deliveries with this status.", "failed", enum=[*DELIVERY_STATUSES, ""]
     ),
 }
 
