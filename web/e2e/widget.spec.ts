@@ -134,6 +134,21 @@ test("a purchase from another site has the selection, the code and the promoter"
   expect(await page.evaluate(() => [document.cookie, localStorage.length])).toEqual(["", 0]);
 });
 
+test("the widget and a link select no more than the event's capacity", async ({ page }) => {
+  const id = await createEvent(organizer, { title: "Small Room", unlisted: true });
+  const offer = { price: 0, quantity: 50 };
+  const early = await add(id, "ticket-types", { type: "Early", ...offer });
+  await add(id, "ticket-types", { type: "Late", ...offer });
+  await api(organizer, "PUT", `ticketing/events/${id}/capacity`, { data: { capacity: 3 } });
+  await embed(page, `event="${id}"`);
+  await widget(page).getByLabel("Early").selectOption("2");
+  await expect(widget(page).getByLabel("Late").locator("option:enabled")).toHaveText(["0", "1"]);
+
+  await page.goto(`/en/events/${id}/tickets?tickets=${early.id}:999`);
+  await expect(page.getByRole("textbox", { name: "Early", exact: true })).toHaveValue("3");
+  await expect(page.getByText("We've reduced your selection")).toBeVisible();
+});
+
 test("a purchase from the organizer's list is a view, and a sale of the widget", async ({
   page,
 }) => {
@@ -179,7 +194,7 @@ test("an event that is cancelled or cannot be loaded leaves a message and a link
   await expect(widget(page).getByRole("link")).toHaveText(["Deleted", /^More from/]);
   await api(organizer, "DELETE", `events/${deletedId}`);
   const events = [draftId, deletedId, "search"].map((id) => `event="${id}"`);
-  for (const attributes of [...events, 'series="none"', ""]) {
+  for (const attributes of [...events, 'series="none"', 'organizer="none"', ""]) {
     await embed(page, attributes);
     await expect(widget(page).getByRole("status")).toHaveText("This event isn't available.");
     await expect(link(page, "Open ticket shop")).toBeVisible();

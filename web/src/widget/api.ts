@@ -97,5 +97,7 @@ export async function loadOrganizer(id: string, limit: number): Promise<Listing>
     sortBy: "date",
     sortOrder: "asc",
   });
+  // The search also finds nothing for an unknown ID.
+  if (!items.length) await get(`users/${encodeURIComponent(id)}`);
   return { events: items, hasMore };
 }

@@ -1,5 +1,6 @@
 /** Renders an event's ticket types and tables, with the links to the checkout. */
 import type { Event } from "@/events/queries";
+import { roomFor } from "@/ticketing/buying/limits";
 import { formatSelection } from "@/ticketing/buying/linkedSelection";
 import {
   includesFee,
@@ -61,8 +62,10 @@ function renderZone(context: Context, zone: Zone): Child {
 function renderTypes(context: Context, { types, terms }: Sale, quantities: Quantities): Child[] {
   const permitted = permittedTypes(types, terms);
   const onSale = permitted.filter(maxQuantity);
+  const largest = (type: TicketType) =>
+    onSale.includes(type) ? roomFor(type, types, terms, () => 0) : 0;
   const quantityOf = (type: TicketType) =>
-    Math.min(quantities.get(type.id) ?? Number(onSale.length === 1), maxQuantity(type));
+    Math.min(quantities.get(type.id) ?? Number(onSale.length === 1), largest(type));
   const buyUrl = () =>
     checkoutUrl(context, {
       tickets: formatSelection(onSale.map((type) => [type.id, quantityOf(type)])),
@@ -73,8 +76,18 @@ function renderTypes(context: Context, { types, terms }: Sale, quantities: Quant
   // Opening the checkout holds tickets, which a crawler must not do.
   buy.relList.add("nofollow");
 
-  function quantityField(type: TicketType): Child {
-    const options = Array.from({ length: maxQuantity(type) + 1 }, (_, count) =>
+  const fields = new Map(onSale.map((type) => [type, quantityField(type)]));
+  disableExcess();
+
+  function disableExcess(): void {
+    for (const [type, { options }] of fields) {
+      const room = roomFor(type, types, terms, quantityOf);
+      for (const option of options) option.disabled = option.index > room;
+    }
+  }
+
+  function quantityField(type: TicketType): HTMLSelectElement {
+    const options = Array.from({ length: largest(type) + 1 }, (_, count) =>
       h("option", {}, String(count)),
     );
     const field = h("select", { id: type.id, "aria-label": typeName(type.type) }, ...options);
@@ -82,11 +95,12 @@ function renderTypes(context: Context, { types, terms }: Sale, quantities: Quant
     field.onchange = () => {
       quantities.set(type.id, field.selectedIndex);
       buy.href = buyUrl();
+      disableExcess();
     };
     return field;
   }
 
-  const rows = types.map((type) => renderType(type, onSale.includes(type) && quantityField(type)));
+  const rows = types.map((type) => renderType(type, fields.get(type)));
   const eventUrl = siteUrl(context, pagePath(context));
   return [
     h("ul", {}, ...rows),

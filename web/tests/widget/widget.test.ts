@@ -1,6 +1,8 @@
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { withinLimits } from "@/ticketing/buying/limits";
 import { formatSelection, parseSelection } from "@/ticketing/buying/linkedSelection";
+import type { TicketType } from "@/ticketing/types";
 import { readOptions } from "@/widget/options";
 import { snippet } from "@/workspace/integrations/widget/snippet";
 import { buildWidget } from "../../build/widget.ts";
@@ -50,4 +52,26 @@ test("a selection survives its link", () => {
 test("a link cannot select malformed entries, or more tickets than an order", () => {
   expect(typeIds("a:-1,b:1.5,:2,c,d:99999999999,e:1")).toEqual(["e"]);
   expect(typeIds("a:999,b:999")).toHaveLength(100);
+});
+
+test.each([
+  ["the stock", { availableQuantity: 4 }, {}, "a:999", "a:4"],
+  ["a type's limit", { buyerLimit: 2 }, {}, "a:3,b:1,unknown:1", "a:2,b:1"],
+  ["the default limit", {}, {}, "a:8,b:8", "a:8,b:2"],
+  ["a type's limit above the default", { buyerLimit: 20 }, {}, "a:30,b:30", "a:20,b:10"],
+  ["the event's limit", { buyerLimit: 20 }, { buyerLimit: 4 }, "a:3,b:2", "a:3,b:1"],
+  [
+    "the places left",
+    { availableQuantity: 3, withheldQuantity: 40 },
+    { capacity: 10 },
+    "a:2,b:2",
+    "a:2,b:1",
+  ],
+])("a link's selection is reduced to %s", (_name, first, limits, linked, expected) => {
+  const stock = { totalQuantity: 50, availableQuantity: 50, withheldQuantity: 0 };
+  const types = [
+    { ...stock, id: "a", ...first },
+    { ...stock, id: "b" },
+  ] as TicketType[];
+  expect(withinLimits(parseSelection(linked), types, limits)).toEqual(parseSelection(expected));
 });

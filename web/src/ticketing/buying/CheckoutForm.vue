@@ -14,6 +14,7 @@ import { currentCart } from "@/ticketing/buying/cart";
 import CheckoutAccount, { type Mode } from "@/ticketing/buying/CheckoutAccount.vue";
 import CheckoutTotal from "@/ticketing/buying/CheckoutTotal.vue";
 import { checkoutErrorMessage } from "@/ticketing/buying/errors";
+import { withinLimits, type Limits } from "@/ticketing/buying/limits";
 import type { PromoCodeState } from "@/ticketing/buying/promoCode";
 import PromoCodeField from "@/ticketing/buying/PromoCodeField.vue";
 import { usePromotion } from "@/ticketing/buying/promotion";
@@ -43,12 +44,15 @@ const {
   types,
   promo,
   party = undefined,
+  linkLimits = undefined,
 } = defineProps<{
   eventId: string;
   types: BuyerTicketType[];
   promo: PromoCodeState;
   /** The party of a table. It decides the tickets, and has no cart and no promo code. */
   party?: Party;
+  /** The event's limits, if the selection comes from a link and must be reduced to them. */
+  linkLimits?: Limits;
 }>();
 const emit = defineEmits<{ changed: [] }>();
 
@@ -70,6 +74,17 @@ const items = useSelection(eventId, structuredClone(defaults));
 watch(
   [() => party?.zone.id, () => party?.rate.id, () => party?.size],
   () => party && (items.value = partyItems(party, items.value)),
+  { immediate: true },
+);
+const isReduced = ref(false);
+watch(
+  () => linkLimits !== undefined,
+  () => {
+    if (!linkLimits) return;
+    const allowed = withinLimits(items.value, offered.value, linkLimits);
+    isReduced.value = allowed.length < items.value.length;
+    if (isReduced.value) items.value = allowed;
+  },
   { immediate: true },
 );
 const isSubmitted = ref(false);
@@ -271,6 +286,7 @@ async function pay(): Promise<void> {
 </script>
 
 <template>
+  <p v-if="isReduced" class="notice" role="status">{{ t("checkout.reduced") }}</p>
   <CheckoutAccount
     v-if="needsDetails && hasDetailsFirst"
     v-model:mode="mode"

@@ -32,7 +32,7 @@ const id = String(route.params.id);
 const eventQuery = useEvent(() => id);
 const { query, promo, publicTypes, types, refetch } = useBuyerTicketTypes(() => id);
 useRememberedRef(() => eventQuery.data.value?.creatorId);
-useLinkedSelection(id);
+const isLinked = useLinkedSelection(id);
 const promotion = usePromotion();
 // The conversion rate divides orders by views, and the widget's buyers skip the event page.
 usePageView(() => (promotion.value.source === "widget" ? eventQuery.data.value : undefined));
@@ -84,6 +84,7 @@ void restoreSession().then(() => (isSessionKnown.value = true));
               :event-id="id"
               :types="offered"
               :promo="promo"
+              :link-limits="isLinked ? terms : undefined"
               @changed="refetch"
             />
             <EmptyNotice v-else-if="!types.length" :text="t('ticketing.notSoldOnline')">

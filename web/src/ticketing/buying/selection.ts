@@ -47,14 +47,18 @@ export function useSelection(eventId: string, defaultItems: Item[]): Ref<Item[]>
   return items;
 }
 
-/** Moves a link's selection from the URL into storage, so that a reload preserves later changes. */
-export function useLinkedSelection(eventId: string): void {
+/**
+ * Moves a link's selection from the URL into storage, so that a reload preserves later changes.
+ * Returns whether the link has a selection.
+ */
+export function useLinkedSelection(eventId: string): boolean {
   const route = useRoute();
   const { tickets, ...query } = route.query;
-  if (tickets === undefined) return;
+  if (tickets === undefined) return false;
   const items = parseSelection(String(tickets));
   if (items.length) tabStorage.setItem(visitorSelectionKey(eventId), JSON.stringify(items));
   void useRouter().replace({ query });
+  return items.length > 0;
 }
 
 /** Returns the event page's selection. It is stored for the checkout only once it is changed. */
