@@ -663,7 +663,7 @@ spec:
       mail:
         host: 127.0.0.1
         port: 1025
-        sender: hello@eventonight.example
+        sender: hello@night.example
     roles: [member, organization, service, platform, admin, support]
     administrators: [marta.admin@example.com]
     supportAgents: [paolo.support@example.com]
@@ -716,7 +716,7 @@ spec:
     requireSellerApproval: false
   # The local stack serves the legal texts in charts/eventonight/files/demo-legal.
   legal:
-    contactEmail: hello@eventonight.example
+    contactEmail: hello@night.example
   payments:
     provider: simulated
     url: http://127.0.0.1:8090

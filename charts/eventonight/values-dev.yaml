@@ -13,7 +13,7 @@ abuseProtection:
   requireSellerApproval: false
 
 legal:
-  contactEmail: hello@eventonight.example
+  contactEmail: hello@night.example
 
 serviceDefaults:
   replicas: 1

@@ -101,7 +101,7 @@ mail:
   host: ""
   port: 25
   encryption: None # or StartTLS (usually port 587) or TLS (465); authentication requires encryption
-  sender: hello@eventonight.example
+  sender: hello@night.example
   # The most connections of each notifications pod, by kind of email. The SMTP server must allow
   # their sum from every pod. See docs/scale.md#email.
   connections: {codes: 8, tickets: 8, bulk: 4, campaigns: 2}

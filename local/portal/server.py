@@ -33,9 +33,9 @@ def home_page(host: str, services: list[str], accounts: list[dict[str, str]]) ->
         for account in accounts
     )
     return page(
-        "EvenToNight developer portal",
-        "<header><p class=mark aria-hidden=true>&#9790;</p><h1>EvenToNight</h1>"
-        f"<p>Developer portal. <a href='http://{host}/'>Open the web app</a></p></header>"
+        "Developer portal",
+        "<header><p class=mark aria-hidden=true>&#9790;</p><h1>Developer portal</h1>"
+        f"<p><a href='http://{host}/'>Open the web app</a></p></header>"
         "<section><h2>Sales status</h2>"
         "<iframe src='/dev/tonight' title='Sale health' loading=lazy></iframe>"
         f"<p><a href='http://{host}/platform/tonight'>Open in the web app</a> as the demo "

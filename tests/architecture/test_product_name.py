@@ -7,6 +7,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
 SOURCES = ("services", "web/src", "web/public")
+DEMO_LEGAL_TEXTS = ROOT / "charts/eventonight/files/demo-legal"
 TEXT_SUFFIXES = {
     *(".css", ".html", ".js", ".json", ".svg", ".ts", ".txt", ".typ", ".vue", ".webmanifest"),
     ".yaml",
@@ -50,3 +51,8 @@ def test_product_name_is_only_in_allowed_sources() -> None:
     paths = [path for source in SOURCES for path in (ROOT / source).rglob("*")]
     relative_paths = [path.relative_to(ROOT) for path in (*paths, ROOT / "web/index.html")]
     assert {path.as_posix() for path in relative_paths if has_name(path)} == ALLOWED.keys()
+
+
+def test_demo_legal_texts_suit_any_branding() -> None:
+    texts = {path.name: path.read_text(encoding="utf-8") for path in DEMO_LEGAL_TEXTS.iterdir()}
+    assert [name for name, text in texts.items() if NAME.search(text)] == []

@@ -612,7 +612,7 @@ def test_smtp_values_are_passed_to_resource() -> None:
     assert msgspec.to_builtins(mail) == {
         **server,
         "secretRef": {"name": "smtp"},
-        "sender": "hello@eventonight.example",
+        "sender": "hello@night.example",
         "senderName": "EvenToNight",
         "connections": {"codes": 8, "tickets": 8, "bulk": 1, "campaigns": 2},
         "campaigns": {"emailsPerMinute": 600, "sender": None, "bounceAddress": "b@a.example"},

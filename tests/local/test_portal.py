@@ -19,6 +19,7 @@ def test_portal_home_shows_demo_accounts_commands_and_api_links(tmp_path: Path) 
         text = client.get("/dev").text
     assert "alice95@example.com" in text
     assert "make status" in text
+    assert "EvenToNight" not in text
     assert "http://localhost:8080/api/users/docs" in text
 
 

@@ -3,6 +3,7 @@
 import base64
 import email.policy
 import html
+import posixpath
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from contextlib import suppress
@@ -859,6 +860,8 @@ async def test_branding_reaches_login_page_and_email_until_it_is_removed(
     assert "Torna a L\N{RIGHT SINGLE QUOTATION MARK}Onda & Città</a>" in page
     assert re.search(r'<img src="[^"]+/icon-192.png"[^>]*>L\'Onda & Città</a>', page)
     assert f"--lamp: {accent.fill};" in page
+    (icon,) = re.findall(r'<link rel="icon"[^>]* href="([^"]+)"', page)
+    assert posixpath.normpath(icon) == "/favicon.ico"
     (envelope,) = received
     message = email.message_from_bytes(
         envelope.original_content or b"", policy=email.policy.default
