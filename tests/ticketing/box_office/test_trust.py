@@ -3,13 +3,14 @@
 from typing import Any
 
 import httpx
+import pytest
 
 from client import Person
 from teams.steps import acting_for, join, verify_email
 from ticketing.box_office import night as fixtures
 from ticketing.box_office.harness import FLOAT, MINUTE, PRICE, Till, new_id, now
 from ticketing.box_office.night import START_MINUTES, Night
-from ticketing.box_office.test_shifts import book_table
+from ticketing.box_office.test_shifts import BALANCE, balance, book_table
 from ticketing.moderation import error_of
 
 night = fixtures.night
@@ -68,13 +69,56 @@ async def test_lead_who_sells_on_the_owners_device_cannot_approve_under_the_same
     on_device = await lead.post(
         "void-decisions", voidId=void_id, isApproved=True, decidedBy=member.username
     )
+    added = await night.backend.ticketing(
+        "POST", f"{path}/door/devices", json=device, headers=acting_for(night.club, member)
+    )
+    under_another_name = await (await night.pair(added.json())).decide(void_id)
 
-    assert [error_of(in_workspace), error_of(on_device)] == [(403, "own-shift")] * 2
+    refusals = [in_workspace, on_device, under_another_name]
+    assert [response.status_code for response in refusals] == [403] * 3
+    assert {error_of(response) for response in refusals} == {(403, "own-shift")}
     assert (await lead.decide(void_id)).is_success
     await till.close(FLOAT)
     account = await night.database["users"].find_one({"_id": colleague.id}) or {}
     (void,) = (await night.call("GET", "night-report"))["adjustments"]
     assert void["decidedBy"] == f"Lea ({account.get('name') or colleague.username})"
+
+
+async def test_cashier_cannot_approve_by_reordering_the_name(night: Night) -> None:
+    till, lead = await night.device(can_sell=True), await night.device("lead")
+    await till.upload(till.entry("open", cashier="Ada Rossi", amount=FLOAT))
+    decision = {"voidId": await till.void(await till.sell(1)), "isApproved": True}
+
+    for name in ("Rossi Ada", "rossi, ada"):
+        response = await lead.post("void-decisions", **decision, decidedBy=name)
+        assert response.status_code == 403
+        assert error_of(response) == (403, "own-shift")
+    assert (await lead.post("void-decisions", **decision, decidedBy="Ben Rossi")).is_success
+
+
+@pytest.mark.parametrize("tender", ["cash", "card"])
+async def test_repayment_that_is_not_owed_lowers_no_sum(night: Night, tender: str) -> None:
+    order_id = await book_table(night)
+    till = await night.till()
+    never_paid, twice, no_booking = (
+        {**balance(till, booking_id, -amount), "tender": tender}
+        for booking_id, amount in [(order_id, 1_000), (order_id, BALANCE), (new_id(), 2_000)]
+    )
+    assert await till.upload(never_paid, no_booking) == ["wrong-price", "unknown-booking"]
+    assert await till.pay(balance(till, order_id)) == "accepted"
+    await night.call("POST", f"/orders/{order_id}/refund")
+    assert await till.upload(never_paid, no_booking) == ["duplicate"] * 2
+    assert await till.upload(balance(till, order_id, -BALANCE), twice) == ["stored", "wrong-price"]
+
+    result = await till.close(FLOAT - 3_000)
+
+    assert (result["expected"], result["difference"], result["card"]) == (FLOAT, -3_000, 0)
+    assert "door_tables" not in await night.ledger()
+    report = await night.call("GET", "night-report")
+    assert (report["revenue"], report["shiftConflicts"]) == (0, 3)
+    assert [(row["kind"], row["amount"]) for row in report["adjustments"]] == [("repayment", 300)]
+    (line,) = (line for line in report["lines"] if line["kind"] == "table-balance")
+    assert (line["quantity"], line["revenue"]) == (0, 0)
 
 
 async def test_shifts_of_a_revoked_phone_are_not_open_and_shrink_no_allotment(night: Night) -> None:

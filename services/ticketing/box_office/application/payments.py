@@ -188,6 +188,8 @@ class TableBalances:
         """Apply a balance that was paid. What `take` would have rejected is a conflict."""
         order = await self.orders.get(entry.order_id or "")
         if order is None or not _is_payable(order, entry):
+            if entry.is_repayment:
+                return entry.disregarded("unknown-booking")
             return replace(entry, conflict="unknown-booking", order_id=None)
         if entry.is_repayment:
             return await self._repay(order, entry)
@@ -200,8 +202,8 @@ class TableBalances:
 
     async def _repay(self, order: Order, entry: Entry) -> Entry:
         if -entry.amount > table_bookings.balance_to_return(order):
-            # The party must not owe what a cashier claims to have paid out.
-            return replace(entry, conflict="wrong-price", order_id=None)
+            # If it counted, a cashier could keep the money and still have a matching drawer.
+            return entry.disregarded("wrong-price")
         await self._write(order, table_bookings.with_repayment(order, -entry.amount))
         return entry
 

@@ -16,6 +16,7 @@ from services.ticketing.box_office.application.payments import TableBalances, Ti
 from services.ticketing.box_office.application.shift_writer import ShiftWriter
 from services.ticketing.box_office.application.voids import Voids
 from services.ticketing.box_office.domain.entries import (
+    DEVICE_CONFLICTS,
     PAYMENTS,
     Entry,
     EntryConflict,
@@ -169,7 +170,7 @@ class EntryRecorder:
             else:
                 distrust = "other-device"
         if stored is not None:
-            if distrust or not stored.is_disregarded or stored.conflict == "shift-closed":
+            if distrust or stored.conflict not in DEVICE_CONFLICTS:
                 return None
             # The organizer has paired the phone again, and thereby accepted what it had uploaded.
             shift = await self.shift_writer.remove(shift, stored)

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, ForbiddenError, NotFoundError
-from services.contracts.folding import is_same_name
+from services.contracts.folding import search_words
 from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.restore_hooks import Report, Restore
@@ -169,15 +169,13 @@ class Voids:
             await self.table_balances.void(void)
 
     async def _check_not_cashier(self, decision: Decision, shift: Shift) -> None:
-        """Check the approver's name. A cashier can evade this only by opening under a false one."""
-        if decision.device_id is not None:
-            names = [decision.name]
-        elif decision.user_id != shift.organization_id:
+        """Check the typed name, and that of the member who decides or added the lead device."""
+        names: list[str | None] = [decision.name]
+        if decision.user_id != shift.organization_id:
             user = await self.users.get(decision.user_id or "") or User()
-            names = [user.name, user.username]
-        else:
-            return
-        if any(name and is_same_name(name, shift.cashier) for name in names):
+            names += [user.name, user.username]
+        cashier = set(search_words(shift.cashier))
+        if any(name and set(search_words(name)) == cashier for name in names):
             raise ForbiddenError(
                 "the cashier of a shift cannot approve its voids", code="own-shift"
             )

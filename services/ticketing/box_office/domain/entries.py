@@ -27,6 +27,10 @@ EntryConflict = Literal[
 ]
 
 PAYMENTS: Final[frozenset[EntryKind]] = frozenset({"sale", "balance"})
+# The conflicts that concern the uploading device, not the entry itself.
+DEVICE_CONFLICTS: Final[frozenset[EntryConflict]] = frozenset(
+    {"revoked-device", "expired-device", "other-device"}
+)
 MAX_TICKETS_PER_SALE: Final = 50
 MAX_NAME: Final = 60
 MAX_REASON: Final = 200
