@@ -10,9 +10,10 @@ import pytest
 
 from client import Person, eventually, local_date, picture, same_picture
 from in_process.backend import Backend
+from services.contracts.api_keys import KEY_PERMISSIONS
 from services.kit.identity import memberships
 from services.users.storage.teams import MongoTeams
-from teams.steps import acting_for, join, verified
+from teams.steps import acting_for, create_key, join, key_auth, verified, verify_email
 
 LOCATION = {"name": "Teatro Brina", "city": "Cesena"}
 
@@ -310,6 +311,28 @@ async def test_co_host_is_invited_to_new_nights_until_removed(backend: Backend) 
     await club.send("PATCH", fromEventId=first["eventId"])
     (await club.send("POST", "/nights", date=club.day(30))).raise_for_status()
     assert await invitations() == 0
+
+
+async def test_api_key_invites_no_co_host_to_new_nights(backend: Backend) -> None:
+    co_host = await backend.register("organization")
+    club = await Club.open(backend, collaboratorIds=[co_host.id])
+    first, *_ = await club.events()
+    await verify_email(backend, club.owner)
+    headers = key_auth(await create_key(backend, club.owner, *KEY_PERMISSIONS))
+    event_id = await backend.create_event(club.owner, collaboratorIds=[co_host.id])
+    path = f"/series/{club.id}"
+    requests: list[tuple[str, str, dict[str, Any]]] = [
+        ("POST", "/series", {"eventId": event_id, "rule": club.rule}),
+        ("POST", f"{path}/nights", {"date": club.day(30)}),
+        ("PATCH", path, {"weeksAhead": 8}),
+        ("PATCH", path, {"rule": {**club.rule, "until": club.day(300)}}),
+        ("PATCH", path, {"fromEventId": first["eventId"], "fields": ["coHosts"]}),
+    ]
+    for method, url, body in requests:
+        response = await backend.events(method, url, json=body, headers=headers)
+        assert (response.status_code, "co-host" in response.text) == (403, True), response.text
+    body = {"fromEventId": first["eventId"], "fields": ["title"]}
+    (await backend.events("PATCH", path, json=body, headers=headers)).raise_for_status()
 
 
 async def test_series_stops_with_a_suspension_and_is_erased_with_the_account(

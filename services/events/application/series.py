@@ -126,7 +126,8 @@ class SeriesUseCases:
         """Make an event the first night of a new series. A draft then publishes itself too.
 
         Raises:
-            ForbiddenError: the caller is not the event's creator.
+            ForbiddenError: the caller is not the event's creator, or is an API key and the event
+                has co-hosts.
             InvalidError: the event cannot be published, or the rule does not start on its date.
             ConflictError: the event is hidden or in a series, or there are too many series.
             UnavailableError: the poster or the tickets could not be copied.
@@ -179,6 +180,8 @@ class SeriesUseCases:
         event = await self.events.get(event_id)
         if event is None or event.creator_id != caller.user_id:
             raise ForbiddenError("only the creator can repeat an event")
+        if event.co_host_ids:
+            caller.check_not_api_key("repeat an event that has co-hosts")
         if event.occurrence is not None:
             message = "eventId: the event already belongs to a series"
             raise ConflictError(message, code="already-in-series", field="eventId")
@@ -218,13 +221,15 @@ class SeriesUseCases:
         """Create a night on any date. No other night changes.
 
         Raises:
-            ForbiddenError: the series is not the caller's.
+            ForbiddenError: the series is not the caller's, or an API key would invite a co-host.
             InvalidError: the night would have started, or is more than a year ahead.
             ConflictError: the series has a night on that date, or too many upcoming nights.
         """
         co_host_ids = await self.nights.regular_co_hosts(
             await get_own(self.series, caller, series_id)
         )
+        if co_host_ids:
+            caller.check_not_api_key("add a night to a series that has co-hosts")
 
         async def work() -> Event:
             series = await get_own(self.series, caller, series_id)

@@ -148,7 +148,7 @@ class SeriesChanges:
 
         Raises:
             ForbiddenError: the series is not the caller's, or a night with orders would get a new
-                co-host and the caller has not stepped up.
+                co-host and the caller has not stepped up, or an API key would cause an invitation.
             InvalidError: the change is invalid.
             ConflictError: the source night is hidden.
             UnavailableError: the ticketing or media service is unavailable.
@@ -161,6 +161,8 @@ class SeriesChanges:
         if is_dry_run:
             return effects
         await self._check_invitations(caller, effects)
+        if caller.api_key_id and await self._invites_to_new_nights(series, effects):
+            caller.check_not_api_key("invite a co-host to new nights of a series")
         if any(night.may_allow_withdrawal for night in effects.nights):
             await self.event_use_cases.orders.finalize_upgrade()
         if effects.source is not None:
@@ -297,6 +299,14 @@ class SeriesChanges:
                 caller.check_not_api_key("invite a co-host")
             if invitee_ids and effect.has_orders:
                 caller.check_step_up()  # A co-host reads the attendees (ADR 98).
+
+    async def _invites_to_new_nights(self, old: Series, effects: Effects) -> bool:
+        """Return whether a change can cause invitations to nights that do not exist yet."""
+        if effects.source and effects.source.co_host_ids and Field.CO_HOSTS in effects.fields:
+            return True
+        new = effects.series
+        can_add_nights = old.is_paused or new.rule != old.rule or new.weeks_ahead > old.weeks_ahead
+        return can_add_nights and bool(await self.nights.regular_co_hosts(old))
 
     async def _take_from(self, series: Series, source: Event, fields: Collection[Field]) -> None:
         """Store the night's poster and tickets as those of the series."""
