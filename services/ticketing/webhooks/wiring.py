@@ -88,6 +88,7 @@ def build(core: Core) -> Webhooks:
             "webhook feeds": recorder.run,
             "webhook publisher": publisher.run,
             "webhook sender": sender.run,
+            "webhook resumption": sender.release_resumed,
         },
         close=[client.close],
         personal_data=[WebhookData(endpoints=endpoints, feeds=feeds, deliveries=deliveries)],

@@ -74,7 +74,7 @@ async def test_retried_confirmation_is_older_than_the_refund_that_overtook_it(
     backend: Backend,
 ) -> None:
     sale = await LiveSale.open(backend)
-    async with endpoint(backend, sale.club) as hook:
+    async with endpoint(backend, sale.club, types=["order.confirmed", "order.refunded"]) as hook:
         hook.respond = always(500)
         order, _ = await sale.buy(await backend.register())
         (failed,) = await hook.logged(1)
@@ -166,7 +166,7 @@ async def test_both_secrets_sign_only_during_the_overlap(backend: Backend, sale:
         )
 
 
-async def test_endpoint_waits_after_its_editor_leaves_until_it_is_saved_again(
+async def test_endpoint_waits_while_its_editor_or_the_creator_of_its_secret_is_absent(
     backend: Backend, sale: LiveSale, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("services.kit.identity.memberships.CACHE_SECONDS", 0)
@@ -180,8 +180,32 @@ async def test_endpoint_waits_after_its_editor_leaves_until_it_is_saved_again(
         order_id = await free_order(sale)
         await wait_until_held(backend, hook)
         assert await hook.status() == "editor-left"
+        assert (await hook.send("PUT", "", **BODY)).json()["status"] == "editor-left"
+        hook.secret = (await hook.send("POST", "secret", overlapHours=0)).json()["secret"]
         await hook.save()
         assert (await hook.events(1))[0]["data"]["orderId"] == order_id
+
+
+@pytest.mark.parametrize(
+    ("method", "suffix", "body"), [("POST", "/secret", {"overlapHours": 0}), ("PUT", "", BODY)]
+)
+async def test_endpoint_depends_on_a_member_who_only_rotated_or_saved_it(
+    backend: Backend, monkeypatch: pytest.MonkeyPatch, method: str, suffix: str, body: Any
+) -> None:
+    monkeypatch.setattr("services.kit.identity.memberships.CACHE_SECONDS", 0)
+    club = await backend.register("organization")
+    await verify_email(backend, club)
+    manager = await join(backend, club, "manager")
+    async with endpoint(backend, club) as hook:
+        path = f"/organizations/{club.id}/webhooks/{hook.id}{suffix}"
+        headers = acting_for(club, manager)
+        (await backend.ticketing(method, path, json=body, headers=headers)).raise_for_status()
+        path = f"/organizations/{club.id}/members/{manager.id}"
+        (await backend.users("DELETE", path, headers=club.auth)).raise_for_status()
+        assert await hook.status() == "editor-left"
+        await backend.dependency("ticketing", "webhook_endpoints").endpoints.remove_user(manager.id)
+        stored = await backend.databases["ticketing"][ENDPOINTS].find_one({"_id": hook.id})
+        assert manager.id not in str(stored)
 
 
 async def test_suspended_organization_is_sent_nothing_until_it_is_reinstated(
@@ -199,7 +223,6 @@ async def test_suspended_organization_is_sent_nothing_until_it_is_reinstated(
         await make_due(backend, hook)
         await wait_until_held(backend, hook)
         await backend.restrict("profile", sale.club.id)
-        await make_due(backend, hook)
         await hook.events(1)
 
 
@@ -213,6 +236,7 @@ async def test_changes_need_step_up_and_ownership_and_have_limits(
             ("POST", path, BODY),
             ("PUT", f"{path}/{hook.id}", BODY),
             ("POST", f"{path}/{hook.id}/secret", {"overlapHours": 0}),
+            ("DELETE", f"{path}/{hook.id}", None),
         ):
             response = await backend.ticketing(method, url, json=body, headers=club.auth, auth=None)
             assert response.json()["code"] == "step-up-required"

@@ -81,7 +81,12 @@ async def test_changes_of_tickets_are_listed_with_growing_versions(backend: Back
     await sale.edit(days=7)
     await sale.dispute(order["id"], page)
 
-    items = await feed_items(backend, sale.club, 6)
+    async def ticket_changes() -> Any:
+        items = (await read_feed(backend, sale.club))["items"]
+        items = [item for item in items if item["data"]["ticketIds"]]
+        return items if len(items) >= 6 else None
+
+    items = await eventually(ticket_changes, every=0.02)
     assert [(item["type"], item["data"]["ticketIds"]) for item in items] == [
         ("order.confirmed", sorted(order["ticketIds"])),
         ("order.updated", [first]),
@@ -92,6 +97,21 @@ async def test_changes_of_tickets_are_listed_with_growing_versions(backend: Back
     ]
     versions = [item["data"]["version"] for item in items]
     assert versions == sorted(set(versions))
+
+
+async def test_reissue_renamed_guest_and_settled_refund_emit_updates(backend: Backend) -> None:
+    sale = await LiveSale.open(backend)
+    order, _ = await sale.buy(await backend.register())
+    (ticket_id,) = order["ticketIds"]
+    guest = await sale.call("POST", "guests", ticketTypeId=sale.type_id, name="Zelda")
+    async with endpoint(backend, sale.club, types=["order.updated"]) as hook:
+        await sale.call("POST", f"/tickets/{ticket_id}/reissue", generation=0)
+        assert (await hook.events(1))[0]["data"]["ticketIds"] == [ticket_id]
+        await sale.call("PUT", f"guests/{guest['id']}", name="Zoe")
+        assert (await hook.events(2))[1]["data"]["channel"] == "guest-list"
+        await sale.call("POST", f"/orders/{order['id']}/refund", ticketIds=[ticket_id])
+        settled = (await hook.events(3))[2]["data"]
+    assert (settled["orderId"], settled["ticketIds"]) == (order["id"], [])
 
 
 async def test_cancellation_of_a_hidden_event_emits_refunds(backend: Backend) -> None:

@@ -3,7 +3,7 @@
 from msgspec.structs import replace
 
 from services.kit.runtime.clock import utc_now
-from services.ticketing.core.domain.orders import Checkout, Order, Payment, Ticket
+from services.ticketing.core.domain.orders import Checkout, Order, Payment, Refund, Ticket
 from services.ticketing.webhooks.domain.messages import of_change
 
 NOW = utc_now()
@@ -40,7 +40,16 @@ def test_listed_ticket_counts_as_refunded_only_after_its_resale() -> None:
 def test_refund_of_an_amount_is_announced_once_and_without_tickets() -> None:
     owing = replace(PAID, refund_due=5)
     assert emitted(PAID, owing) == [("order.refunded", ())]
-    assert emitted(owing, owing.with_payment(Payment(refunded=5))) == []
+    assert emitted(owing, owing.with_payment(Payment(refunded=5))) == [("order.updated", ())]
+
+
+def test_outcome_of_a_refund_is_an_update() -> None:
+    refund = Refund(id="refund", amount=5, state="pending", created_at=NOW)
+    pending = replace(PAID, refund_due=5).with_payment(Payment(refunds=(refund,)))
+    for state in ("succeeded", "failed"):
+        settled = pending.with_payment(Payment(refunds=(replace(refund, state=state),)))
+        assert emitted(pending, settled) == [("order.updated", ())]
+        assert emitted(settled, settled) == []
 
 
 def test_refund_that_overtook_its_payment_follows_the_confirmation() -> None:

@@ -104,6 +104,7 @@ class EndpointManagement:
             site=self.site,
             revision=new_revision(),
             secret=new_secret(),
+            secret_created_by=caller.acting_user(),
             created_at=self.clock(),
         )
 
@@ -124,7 +125,7 @@ class EndpointManagement:
 
     async def update(
         self, caller: Identity, organization_id: str, endpoint_id: str, request: EndpointRequest
-    ) -> Endpoint:
+    ) -> tuple[Endpoint, EndpointStatus]:
         """Replace the settings, and make the caller responsible for them. This needs step-up.
 
         Raises:
@@ -146,17 +147,18 @@ class EndpointManagement:
         endpoint = await self._edit(caller, endpoint_id, edited, "webhook.update")
         if endpoint.status == "active":
             await self.deliveries.release(endpoint_id, self.clock())
-        return endpoint
+        return endpoint, await status_of(endpoint, self.delegations)
 
     async def rotate_secret(
         self, caller: Identity, organization_id: str, endpoint_id: str, overlap: timedelta
     ) -> Endpoint:
         """Generate a new secret. Both secrets sign during `overlap`. This needs step-up."""
         check_organization(caller, organization_id)
-        now = self.clock()
-        return await self._edit(
-            caller, endpoint_id, lambda stored: stored.rotated(now, overlap), "webhook.rotate"
-        )
+
+        def rotated(endpoint: Endpoint) -> Endpoint:
+            return endpoint.rotated(self.clock(), overlap, caller.acting_user())
+
+        return await self._edit(caller, endpoint_id, rotated, "webhook.rotate")
 
     async def _edit(
         self,
@@ -190,11 +192,12 @@ class EndpointManagement:
         )
 
     async def delete(self, caller: Identity, organization_id: str, endpoint_id: str) -> None:
-        """Delete an endpoint. Its pending deliveries are not sent."""
+        """Delete an endpoint. Its pending deliveries are not sent. This needs step-up."""
         check_organization(caller, organization_id)
 
         async def work() -> None:
             host = (await self._get(caller, endpoint_id)).host
+            caller.check_step_up()
             await self.remove(organization_id, endpoint_id)
             await self.revoked.add(endpoint_id)
             await audit.record_team_action(self.outbox, caller, "webhook.delete", endpoint_id, host)

@@ -40,7 +40,7 @@ class WebhookRecovery:
             elif stored.revision in revoked or stored.site != self.site or restore.is_drill:
                 endpoint = replace(stored, status="restored")
                 if stored.secret_fingerprint in revoked:
-                    endpoint = endpoint.rotated(self.clock(), timedelta(0))
+                    endpoint = endpoint.rotated(self.clock(), timedelta(0), user_id=None)
                 await self.endpoints.save(endpoint)
                 if stored.revision in revoked:
                     detail = "The endpoint was edited after the target. Its organizer resumes it."

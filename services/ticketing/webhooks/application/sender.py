@@ -3,11 +3,13 @@
 import asyncio
 import random
 from collections import Counter
+from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import timedelta
 from functools import partial
 from http import HTTPStatus
 
+from services.contracts.errors import UnavailableError
 from services.contracts.security import NoticeKind
 from services.contracts.teams import Permission
 from services.kit import security_notices
@@ -28,6 +30,7 @@ MAX_WORKERS = 1_000
 CLAIM_TIMEOUT = timedelta(seconds=30)
 # How often the deliveries of an endpoint that is not active are examined again.
 HOLD_DURATION = timedelta(hours=1)
+RESUME_CHECK_SECONDS = 5.0
 FAILING_PERIOD = timedelta(days=3)
 
 ATTEMPTS = metrics.Counter(
@@ -41,17 +44,20 @@ log = logs.get(__name__)
 
 
 async def status_of(endpoint: Endpoint, delegations: Delegations) -> EndpointStatus:
-    """Return an endpoint's status. It is sent nothing while its editor could not create it.
+    """Return an endpoint's status.
+
+    It is sent nothing while its editor, or the user who knows its secret, could not create it.
 
     Raises:
-        UnavailableError: the editor's membership cannot be looked up.
+        UnavailableError: a membership cannot be looked up.
     """
     organization_id = endpoint.organization_id
     if organization_id in delegations.restrictions.active.suspended_users:
         return "suspended"
     permission = Permission.MANAGE_INTEGRATIONS
-    if await delegations.is_lapsed(organization_id, endpoint.edited_by, permission, event_id=""):
-        return "editor-left"
+    for user_id in {endpoint.edited_by, endpoint.secret_created_by}:
+        if await delegations.is_lapsed(organization_id, user_id, permission, event_id=""):
+            return "editor-left"
     return endpoint.status
 
 
@@ -73,6 +79,21 @@ class Sender:
         self._workers.clear()
         async with asyncio.TaskGroup() as group:
             await self.deliveries.poller.run(partial(self._start_workers, group))
+
+    async def release_resumed(self) -> None:
+        """Release the held deliveries of endpoints that became active again, until cancelled."""
+        while True:
+            for endpoint_id in await self.deliveries.held_endpoint_ids():
+                with suppress(UnavailableError):  # The next round examines the endpoint again.
+                    await self._release_if_active(endpoint_id)
+            await asyncio.sleep(RESUME_CHECK_SECONDS)
+
+    async def _release_if_active(self, endpoint_id: str) -> None:
+        endpoint = await self.endpoints.get(endpoint_id)
+        if endpoint is None or endpoint.status != "active":
+            return
+        if await status_of(endpoint, self.delegations) == "active":
+            await self.deliveries.release(endpoint_id, self.clock())
 
     async def _start_workers(self, group: asyncio.TaskGroup) -> bool:
         for lane in await self.deliveries.due_lanes(self.clock()):

@@ -46,6 +46,7 @@ class Endpoint(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
         edited_by: the user who created or last saved the endpoint, and is responsible for it.
         site: the installation's host at that time. A restored copy has another one.
         revision: identifies this state in the revocation log. Every edit replaces it.
+        secret_created_by: the user who was shown the secret. None if a restore generated it.
         previous_secret: also signs messages until `previous_secret_expires_at`.
     """
 
@@ -59,6 +60,7 @@ class Endpoint(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
     revision: str
     secret: str
     created_at: datetime
+    secret_created_by: str | None = None
     previous_secret: str | None = None
     previous_secret_expires_at: datetime | None = None
 
@@ -82,11 +84,12 @@ class Endpoint(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
             return [self.secret, self.previous_secret]
         return [self.secret]
 
-    def rotated(self, now: datetime, overlap: timedelta) -> "Endpoint":
+    def rotated(self, now: datetime, overlap: timedelta, user_id: str | None) -> "Endpoint":
         """Return a copy with a new secret. The current secret stays in use during `overlap`."""
         return replace(
             self,
             secret=new_secret(),
+            secret_created_by=user_id,
             previous_secret=self.secret if overlap else None,
             previous_secret_expires_at=now + overlap if overlap else None,
         )

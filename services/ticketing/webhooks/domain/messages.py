@@ -102,12 +102,14 @@ def _changes(before: Order | None, after: Order) -> Iterator[tuple[OrderMessageT
                 yield "order.refunded", {ticket.id for ticket in after.tickets} - _held(after)
         return
     revoked = _held(before) - _held(after)
-    if revoked or _total_refund(after) > _total_refund(before):
+    is_refunded = bool(revoked) or _total_refund(after) > _total_refund(before)
+    if is_refunded:
         yield "order.refunded", revoked
     if checked_in := _used(after) - _used(before):
         yield "ticket.checked_in", checked_in
     changed = {ticket_id for ticket_id, *_ in _states(after) - _states(before)}
-    if updated := changed - revoked - checked_in:
+    updated = changed - revoked - checked_in
+    if updated or (not is_refunded and _refund_state(after) != _refund_state(before)):
         yield "order.updated", updated
 
 
@@ -119,8 +121,17 @@ def _used(order: Order) -> set[str]:
     return {ticket.id for ticket in order.tickets if ticket.used_at}
 
 
-def _states(order: Order) -> set[tuple[str, str, int]]:
-    return {(ticket.id, ticket.status, ticket.transfer_count) for ticket in order.tickets}
+def _states(order: Order) -> set[tuple[str, str, int, int, str]]:
+    return {
+        (ticket.id, ticket.status, ticket.transfer_count, ticket.generation, ticket.attendee_name)
+        for ticket in order.tickets
+    }
+
+
+def _refund_state(order: Order) -> tuple[object, ...]:
+    payment = order.payment
+    states = {(refund.id, refund.state) for refund in payment.refunds}
+    return payment.refunded, payment.attempted_refunds, states
 
 
 def _total_refund(order: Order) -> int:

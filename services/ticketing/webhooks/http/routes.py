@@ -96,16 +96,17 @@ class WebhookController(Controller):
     ) -> WebhookView:
         """Replace the settings. Without `isPaused`, resume the endpoint and send what has waited.
 
-        The endpoint then works for as long as the caller may manage integrations.
+        The endpoint then works for as long as the caller and the creator of its secret may manage
+        integrations.
         """
-        endpoint = await webhook_endpoints.update(
+        endpoint, status = await webhook_endpoints.update(
             caller, organization_id, webhook_id, data.request()
         )
-        return endpoint_view(endpoint, endpoint.status)
+        return endpoint_view(endpoint, status)
 
     @delete(
         "/{webhook_id:str}",
-        responses=documented(401, 403, 404, 503),
+        responses=documented(401, 404, 503, codes=STEP_UP),
         summary="Delete a webhook endpoint",
         operation_id="deleteWebhook",
         opt=MANAGE,

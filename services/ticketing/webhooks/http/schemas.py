@@ -70,6 +70,9 @@ class WebhookView(View, frozen=True, kw_only=True):
     ]
     editor_id: Annotated[str, about("ID of the user who saved it last, and on whom it depends.")]
     created_at: Annotated[Timestamp, about("Time at which the endpoint was created.")]
+    secret_creator_id: Annotated[
+        str | None, about("ID of the user who was shown the secret, and on whom it also depends.")
+    ] = None
     previous_secret_expires_at: Annotated[
         Timestamp | None, about("End of the last rotation's overlap. It can be in the past.")
     ] = None
@@ -161,6 +164,7 @@ def endpoint_view(
         types=list(endpoint.types),
         status=status,
         editor_id=endpoint.edited_by,
+        secret_creator_id=endpoint.secret_created_by,
         created_at=instant_text(endpoint.created_at),
         previous_secret_expires_at=instant_text(overlap_end) if overlap_end else None,
         secret=secret,

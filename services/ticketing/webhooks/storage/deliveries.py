@@ -21,6 +21,7 @@ from services.ticketing.webhooks.domain.messages import ENDPOINT_TEST, RETENTION
 COLLECTION = "webhook_deliveries"
 BULK_SECONDS = 25
 SCHEDULED: Document = {"dueAt": {"$exists": True}}
+HELD: Document = {"isHeld": True}
 NO_TEST: Document = {"message.type": {"$ne": ENDPOINT_TEST}}
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
 INDEXES: mongo.Indexes = {
@@ -29,6 +30,7 @@ INDEXES: mongo.Indexes = {
         IndexModel(["dueAt", "lane"], partialFilterExpression=SCHEDULED),
         IndexModel(["endpointId", *NEWEST]),
         IndexModel(["endpointId", "status", *NEWEST]),
+        IndexModel(["isHeld", "endpointId"], partialFilterExpression=HELD),
         IndexModel("organizationId"),
         IndexModel("createdAt", expireAfterSeconds=int(RETENTION.total_seconds())),
     ]
@@ -77,9 +79,13 @@ class MongoDeliveries:
         with pymongo.timeout(BULK_SECONDS):
             await self._rows.update_many(due, change)
 
+    async def held_endpoint_ids(self) -> Sequence[str]:
+        """Return the IDs of the endpoints that have held deliveries."""
+        return await self._rows.distinct("endpointId", HELD)
+
     async def release(self, endpoint_id: str, now: datetime) -> None:
         """Make the held deliveries of an endpoint due."""
-        query = {"endpointId": endpoint_id, "status": "pending", "isHeld": True}
+        query = {"endpointId": endpoint_id, "status": "pending", **HELD}
         await self._requeue(query, {"dueAt": now})
 
     async def try_replay(self, endpoint_id: str, delivery_id: str, now: datetime) -> bool:

@@ -11,8 +11,9 @@ from services.kit.storage.mongo import Mongo
 from services.ticketing.webhooks.domain.endpoints import MAX_ENDPOINTS, Endpoint
 
 COLLECTION = "webhook_endpoints"
+USER_FIELDS = ("editedBy", "secretCreatedBy")
 INDEXES: mongo.Indexes = {
-    COLLECTION: [IndexModel(["organizationId", "createdAt"]), IndexModel("editedBy")]
+    COLLECTION: [IndexModel(["organizationId", "createdAt"]), *map(IndexModel, USER_FIELDS)]
 }
 
 
@@ -61,6 +62,7 @@ class MongoEndpoints:
     async def remove_user(self, user_id: str) -> int:
         """Delete an organization's endpoints and return their number, or anonymize an editor."""
         count = await mongo.delete_within_budget(self._rows, {"organizationId": user_id})
-        anonymize = {"$set": {"editedBy": DELETED_USER_ID}}
-        await mongo.update_within_budget(self._rows, {"editedBy": user_id}, anonymize)
+        for field in USER_FIELDS:
+            anonymize = {"$set": {field: DELETED_USER_ID}}
+            await mongo.update_within_budget(self._rows, {field: user_id}, anonymize)
         return count

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Warns that the removal of a member pauses the endpoints that the member saved last. */
+/** Warns that the removal of a member pauses the endpoints that depend on the member. */
 import { computed } from "vue";
 import { t } from "@/kit/language";
 import { useWebhooks } from "@/workspace/integrations/webhooks/queries";
@@ -9,7 +9,7 @@ const { userId } = defineProps<{ userId: string }>();
 const { data } = useWebhooks();
 const hosts = computed(() =>
   (data.value?.items ?? [])
-    .filter(({ editorId }) => editorId === userId)
+    .filter(({ editorId, secretCreatorId }) => [editorId, secretCreatorId].includes(userId))
     .map(({ url }) => new URL(url).host),
 );
 </script>
