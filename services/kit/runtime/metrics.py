@@ -31,7 +31,7 @@ LABELS = {
     "python": "Python version: 1",
     "queue": "queue name: 1 to 4 per service, or one per partition",
     "reason": "listed in the metric's description: at most 5",
-    "route": "route template, or unmatched: at most 200 per service",
+    "route": "route template, or unmatched: at most 300 per service",
     "routing_key": "message type: at most 100",
     "service": "service name: 8",
     "currency": "ISO 4217 currency code",

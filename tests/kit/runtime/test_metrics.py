@@ -9,7 +9,7 @@ from client import Client
 from services import catalogue
 
 # The limit that docs/metrics.md gives for the `route` label.
-MAX_ROUTES = 200
+MAX_ROUTES = 300
 # The latency histogram has 15 series, and the request counter has one for each of 20 status codes.
 MAX_SERIES_PER_OPERATION = 35
 MAX_SERIES_WITHOUT_ROUTE = 1_000
