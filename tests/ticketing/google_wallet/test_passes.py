@@ -163,7 +163,9 @@ async def test_outage_is_retried_with_backoff_until_the_records_expire(scene: Sc
         await scene.save(second)
 
     request_count = scene.google.request_count
-    for _ in range(4):
+    # Whether the event ends within a day depends on the time of day, so wait the longer interval.
+    await scene.sync()
+    for _ in range(3):
         await scene.sync(application.EVENT_DAY_INTERVAL)
     assert scene.google.request_count == request_count + 3
     scene.google.failure = None
