@@ -52,7 +52,7 @@ async def post(url: str, *exempt_hosts: str, seconds: float = 30) -> int:
         return status
 
 
-def set_dns(monkeypatch: pytest.MonkeyPatch, *answers: list[str]) -> list[bytes]:
+def set_dns(monkeypatch: pytest.MonkeyPatch, *responses: list[str]) -> list[bytes]:
     """Resolve names to each list of addresses in turn, and return the list of lookups."""
     lookups: list[bytes] = []
     real = socket.getaddrinfo
@@ -61,7 +61,7 @@ def set_dns(monkeypatch: pytest.MonkeyPatch, *answers: list[str]) -> list[bytes]
         if host not in {"hooks.example", b"hooks.example", b"other.example"}:
             return real(host, *arguments, **options)
         lookups.append(host)
-        addresses = answers[min(len(lookups), len(answers)) - 1]
+        addresses = responses[min(len(lookups), len(responses)) - 1]
         return [record for address in addresses for record in real(address, *arguments, **options)]
 
     monkeypatch.setattr(socket, "getaddrinfo", resolve)

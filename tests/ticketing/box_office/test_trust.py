@@ -74,9 +74,9 @@ async def test_lead_who_sells_on_the_owners_device_cannot_approve_under_the_same
     )
     under_another_name = await (await night.pair(added.json())).decide(void_id)
 
-    refusals = [in_workspace, on_device, under_another_name]
-    assert [response.status_code for response in refusals] == [403] * 3
-    assert {error_of(response) for response in refusals} == {(403, "own-shift")}
+    rejections = [in_workspace, on_device, under_another_name]
+    assert [response.status_code for response in rejections] == [403] * 3
+    assert {error_of(response) for response in rejections} == {(403, "own-shift")}
     assert (await lead.decide(void_id)).is_success
     await till.close(FLOAT)
     account = await night.database["users"].find_one({"_id": colleague.id}) or {}
