@@ -96,8 +96,14 @@ export class FakeDoorServer {
   }
 }
 
-async function fail(failure: Failure, { signal }: Request): Promise<Response> {
-  if (failure === "timeout") await new Promise((resolve) => (signal.onabort = resolve));
+/** Node links abort signals weakly, so garbage collection would drop a call that only they resume. */
+const stalledRequests = new Set<Request>();
+
+async function fail(failure: Failure, request: Request): Promise<Response> {
+  if (failure === "timeout") {
+    stalledRequests.add(request);
+    await new Promise((resolve) => (request.signal.onabort = resolve));
+  }
   if (typeof failure === "string") throw new TypeError("fetch failed");
   const headers = { "Retry-After": String(failure.retryAfter ?? 0) };
   return Response.json({ code: failure.code }, { status: failure.status, headers });
