@@ -242,7 +242,9 @@ test("the report of a whole night equals the totals by hand", async ({ browser }
     await expectTable("Add-ons", ["Cloakroom 1 1 €3"]);
     await expectTable("Guest list by host", ["DJ Nina 1 1 5"]);
     await expect(rowsOf("Scans by device").locator("td")).toHaveText([..."60000", ..."41000"]);
-    await expect(organizer.getByRole("main").locator(".notice")).toHaveCount(0);
+    await expect(organizer.getByRole("main").locator(".notice")).toHaveText([
+      /Staff recorded 1 void/,
+    ]);
 
     expect((await download("CSV")).toString()).toContain("Total,17,16,417.00");
     expect((await download("PDF")).subarray(0, 5).toString()).toBe("%PDF-");

@@ -135,8 +135,9 @@ class MongoShifts:
         return await self._entries.find_one(query, {"_id": 1}, session=mongo.session()) is not None
 
     async def list_by_order(self, order_id: str) -> Sequence[Entry]:
-        """Return the payments of an order and their voids, oldest first."""
-        return await self._list_entries({"orderId": order_id}, 1)
+        """Return all payments of an order and their voids, oldest first."""
+        rows = self._entries.find({"orderId": order_id}, session=mongo.session())
+        return [from_document(row, Entry) async for row in rows.sort("receivedAt")]
 
     async def list_voids(self, shift: Shift) -> Sequence[Entry]:
         """Return the latest voids of a shift, newest first."""

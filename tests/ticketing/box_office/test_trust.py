@@ -6,6 +6,7 @@ import httpx
 import pytest
 
 from client import Person
+from services.ticketing.box_office import storage
 from teams.steps import acting_for, join, verify_email
 from ticketing.box_office import night as fixtures
 from ticketing.box_office.harness import FLOAT, MINUTE, PRICE, Till, new_id, now
@@ -119,6 +120,103 @@ async def test_repayment_that_is_not_owed_lowers_no_sum(night: Night, tender: st
     assert [(row["kind"], row["amount"]) for row in report["adjustments"]] == [("repayment", 300)]
     (line,) = (line for line in report["lines"] if line["kind"] == "table-balance")
     assert (line["quantity"], line["revenue"]) == (0, 0)
+
+
+def card_balance(till: Till, order_id: str, amount: int = BALANCE) -> dict[str, Any]:
+    return {**balance(till, order_id, amount), "tender": "card"}
+
+
+@pytest.mark.parametrize("is_card_first", [False, True])
+async def test_excess_from_an_invented_card_payment_is_not_repaid_in_cash(
+    night: Night, *, is_card_first: bool
+) -> None:
+    order_id = await book_table(night)
+    till = await night.till()
+    payments = [balance(till, order_id), card_balance(till, order_id)]
+    results = await till.upload(*(reversed(payments) if is_card_first else payments))
+    assert results == ["stored", "already-paid"]
+
+    assert await till.pay(balance(till, order_id, -BALANCE)) == "wrong-tender"
+    assert await till.upload(balance(till, order_id, -BALANCE)) == ["wrong-tender"]
+
+    assert await till.pay(card_balance(till, order_id, -BALANCE)) == "accepted"
+    assert (await till.close(FLOAT))["difference"] == -BALANCE
+
+
+async def test_ended_booking_is_repaid_in_cash_only_up_to_its_cash_payments(night: Night) -> None:
+    order_id = await book_table(night)
+    till = await night.till()
+    await till.upload(balance(till, order_id, 1_000), card_balance(till, order_id, BALANCE - 1_000))
+    await night.call("POST", f"/orders/{order_id}/refund")
+
+    repayments = [balance(till, order_id, -amount) for amount in (BALANCE, 1_000, 1)]
+
+    assert await till.upload(*repayments) == ["wrong-tender", "stored", "wrong-tender"]
+    assert (await till.close(FLOAT))["difference"] == 0
+
+
+async def test_many_small_payments_do_not_hide_a_card_payment(
+    night: Night, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(storage, "MAX_VOIDS", 2)
+    order_id = await book_table(night)
+    till = await night.till()
+    await till.upload(balance(till, order_id, 1), balance(till, order_id, 1))
+    await till.upload(card_balance(till, order_id))
+    await night.call("POST", f"/orders/{order_id}/refund")
+
+    assert await till.upload(balance(till, order_id, -BALANCE)) == ["wrong-tender"]
+
+
+async def test_voided_card_payment_does_not_prevent_a_cash_repayment(night: Night) -> None:
+    order_id = await book_table(night)
+    till = await night.till()
+    mistake = card_balance(till, order_id)
+    await till.upload(mistake, balance(till, order_id))
+    path = f"box-office/voids/{await till.void(mistake)}/decision"
+    await night.call("POST", path, isApproved=True)
+    await night.call("POST", f"/orders/{order_id}/refund")
+
+    assert await till.pay(balance(till, order_id, -BALANCE)) == "accepted"
+
+
+async def test_void_is_to_be_checked_unless_the_organization_approved_it_in_the_workspace(
+    night: Night,
+) -> None:
+    await verify_email(night.backend, night.club)
+    member = await join(night.backend, night.club, "door-lead")
+    till = await night.till()
+    lead = await night.device("lead")
+    void_ids = [await till.void(await till.sell(1)) for _ in range(4)]
+    paths = [f"/events/{night.event_id}/box-office/voids/{key}/decision" for key in void_ids]
+    await night.call("POST", paths[0], isApproved=True)
+    await lead.decide(void_ids[1], is_approved=False)
+    await till.close(FLOAT + PRICE)
+    assert (await night.call("GET", "night-report"))["staffOutflows"] == 0
+
+    await lead.decide(void_ids[2])
+    await night.backend.ticketing(
+        "POST", paths[3], json={"isApproved": True}, headers=acting_for(night.club, member)
+    )
+
+    report = await night.call("GET", "night-report")
+    assert (report["takings"]["difference"], report["staffOutflows"]) == (0, 2)
+    csv = (await night.send("GET", "night-report/csv")).text
+    assert 'paid-outs and repayments by staff",2' in csv
+
+
+async def test_paid_out_and_repayment_are_to_be_checked_after_the_count(night: Night) -> None:
+    order_id = await book_table(night)
+    till = await night.till()
+    await till.pay(balance(till, order_id))
+    await night.call("POST", f"/orders/{order_id}/refund")
+    movements = [till.entry("movement", amount=amount, reason="Ice") for amount in (500, -500)]
+    await till.upload(*movements, balance(till, order_id, -BALANCE))
+    assert (await night.call("GET", "night-report"))["staffOutflows"] == 0
+
+    await till.close(FLOAT)
+
+    assert (await night.call("GET", "night-report"))["staffOutflows"] == 2
 
 
 async def test_shifts_of_a_revoked_phone_are_not_open_and_shrink_no_allotment(night: Night) -> None:

@@ -6,8 +6,12 @@ const MATCHING = {
   shifts: [{ takings: { difference: 0 } }],
   shiftConflicts: 0,
   closedWithoutDevice: 0,
+  staffOutflows: 0,
 };
 
-it.each(["shiftConflicts", "closedWithoutDevice"])("claims no match despite %s", (caveat) => {
-  expect(differenceHint({ ...MATCHING, [caveat]: 1 })).not.toBe(differenceHint(MATCHING));
-});
+it.each(["shiftConflicts", "closedWithoutDevice", "staffOutflows"])(
+  "claims no match despite %s",
+  (caveat) => {
+    expect(differenceHint({ ...MATCHING, [caveat]: 1 })).not.toBe(differenceHint(MATCHING));
+  },
+);

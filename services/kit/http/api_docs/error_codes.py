@@ -91,6 +91,7 @@ MEANINGS: Final = {
     "cursor-expired": "Events after the cursor are no longer available. Synchronize again.",
     "webhook-limit": "The organization has the maximum number of webhook endpoints.",
     "balance-returned": "The balance of the table was paid back, so its payment cannot be voided.",
+    "wrong-tender": "The balance of the table was paid by card, so it cannot be paid back in cash.",
     "bar-limit": "The barred list has the maximum number of entries.",
     "barred": "The organizer has barred the caller from its events.",
     "below-taken": "The new limit is below the number of tickets that are already taken.",

@@ -171,7 +171,7 @@ class TableBalances:
 
         Raises:
             NotFoundError: the event has no such booking.
-            ConflictError: the balance is paid, or is another amount.
+            ConflictError: the balance is paid, is another amount, or must go back to a card.
         """
         recorded = await self.record(entry)
         if recorded.conflict == "unknown-booking":
@@ -179,6 +179,9 @@ class TableBalances:
         if recorded.conflict == "already-paid":
             message = "orderId: the balance is already paid"
             raise ConflictError(message, code="already-paid", field="orderId")
+        if recorded.conflict == "wrong-tender":
+            message = "tender: a card payment must be paid back by card"
+            raise ConflictError(message, code="wrong-tender", field="tender")
         if recorded.conflict is not None:
             message = "amount: the balance has changed"
             raise ConflictError(message, code="price-changed", field="amount")
@@ -201,11 +204,20 @@ class TableBalances:
         return entry if entry.amount == due else entry.with_conflict("wrong-price")
 
     async def _repay(self, order: Order, entry: Entry) -> Entry:
-        if -entry.amount > table_bookings.balance_to_return(order):
+        owed = table_bookings.balance_to_return(order)
+        if -entry.amount > owed:
             # If it counted, a cashier could keep the money and still have a matching drawer.
             return entry.disregarded("wrong-price")
+        if entry.tender == "cash" and -entry.amount > owed - await self._paid_by_card(order):
+            # The server cannot verify a card payment, so an invented one must not release cash.
+            return entry.disregarded("wrong-tender")
         await self._write(order, table_bookings.with_repayment(order, -entry.amount))
         return entry
+
+    async def _paid_by_card(self, order: Order) -> int:
+        """Return a booking's card payments, less their voids and the repayments by card."""
+        entries = await self.shifts.list_by_order(order.id)
+        return sum(entry.effect.card_balances for entry in entries)
 
     async def check_voidable(self, void: Entry) -> None:
         """Raise `ConflictError` if a void would return a balance a second time."""

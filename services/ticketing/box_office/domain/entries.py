@@ -13,6 +13,7 @@ EntryConflict = Literal[
     "over-allotment",
     "over-capacity",
     "wrong-price",
+    "wrong-tender",
     "not-on-sale",
     "unknown-type",
     "already-paid",

@@ -17,7 +17,14 @@ from services.ticketing.door.http.devices import DEVICE_ERRORS, Session, provide
 BoxOffice = NamedDependency[BoxOfficeUseCases]
 SELF_APPROVALS = ["own-device", "own-shift"]
 DECISION_CONFLICTS = ["void-decided", "balance-returned"]
-PAYMENT_ERRORS = ["sold-out", "price-changed", "not-on-sale", "already-paid", "shift-closed"]
+PAYMENT_ERRORS = [
+    "sold-out",
+    "price-changed",
+    "not-on-sale",
+    "already-paid",
+    "wrong-tender",
+    "shift-closed",
+]
 
 
 class BoxOfficeDeviceController(Controller):

@@ -183,6 +183,7 @@ class Sales(msgspec.Struct, frozen=True, kw_only=True):
     Args:
         shifts: the shifts with an entry that counts.
         shift_conflicts: the entries with a conflict, including those of the other shifts.
+        staff_outflows: the voids, paid-outs and repayments that rest on the word of staff alone.
     """
 
     channels: Sequence[ChannelRow]
@@ -190,6 +191,7 @@ class Sales(msgspec.Struct, frozen=True, kw_only=True):
     add_ons: Sequence[AddOnRow]
     shifts: Sequence[ShiftRow]
     shift_conflicts: int
+    staff_outflows: int
     adjustments: Sequence[Adjustment]
     tables: Sequence[TableRow]
     hosts: Sequence[HostRow]
@@ -233,6 +235,7 @@ class Caveats(msgspec.Struct, frozen=True, kw_only=True):
     pending_voids: int
     shift_conflicts: int
     closed_without_device: int
+    staff_outflows: int
     unsent_scans: int
 
 
@@ -277,5 +280,6 @@ class NightReport(msgspec.Struct, frozen=True, kw_only=True):
             pending_voids=sum(shift.pending_voids for shift in shifts),
             shift_conflicts=self.sales.shift_conflicts,
             closed_without_device=sum(shift.is_closed_without_device for shift in shifts),
+            staff_outflows=self.sales.staff_outflows,
             unsent_scans=sum(device.unsent_scans for device in self.devices),
         )

@@ -51,6 +51,7 @@ class Tally:
         self._counted_ids = {shift.shift_id for shift in shifts if shift.is_closed}
         self._cashiers = {shift.shift_id: shift.cashier for shift in shifts}
         self._adjustments: list[Adjustment] = []
+        self._staff_outflows = 0
         self._host_names = {name_key(host.name): host.name for host in hosts}
         self._allowances = {name_key(host.name): host.allowance for host in hosts}
         self._lines: defaultdict[Item, Counter[str]] = defaultdict(Counter)
@@ -106,6 +107,7 @@ class Tally:
         is_listed = entry.kind == "movement" or entry.is_repayment or entry.void_state
         if is_listed and entry.shift_id in self._counted_ids:
             self._adjustments.append(_adjustment(entry, self._cashiers[entry.shift_id]))
+            self._staff_outflows += _is_staff_outflow(entry)
         is_void = entry.void_state == "approved"
         kind = entry.target_kind if is_void else entry.kind
         if kind not in PAYMENTS:
@@ -153,6 +155,7 @@ class Tally:
             add_ons=self._add_on_rows(),
             shifts=[_shift_row(shift) for shift in self._shifts if shift.counted_entries],
             shift_conflicts=sum(shift.totals.conflicts for shift in self._shifts),
+            staff_outflows=self._staff_outflows,
             adjustments=sorted(largest, key=lambda row: row.at),
             tables=self._table_rows(),
             hosts=self._host_rows(),
@@ -234,6 +237,18 @@ def _adjustment(entry: Entry, cashier: str) -> Adjustment:
         reason=entry.reason,
         decision=entry.decision,
     )
+
+
+def _is_staff_outflow(entry: Entry) -> bool:
+    """Return whether an entry takes money out without the organization's own approval.
+
+    Any approving team member could be the cashier, and so could the holder of any lead device.
+    """
+    decision = entry.decision
+    if decision and decision.user_id == entry.organization_id and decision.device_id is None:
+        return False
+    effect = entry.effect
+    return effect.cash + effect.card_sales + effect.card_balances < 0
 
 
 def _is_checked_in(ticket: Ticket) -> bool:

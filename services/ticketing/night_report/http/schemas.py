@@ -177,6 +177,13 @@ class NightReportView(View, frozen=True, kw_only=True):
     pending_voids: Annotated[int, about("Number of voids that wait for a decision.")]
     shift_conflicts: Annotated[int, about("Number of shift entries with a conflict.")]
     closed_without_device: Annotated[int, about("Number of shifts closed without their device.")]
+    staff_outflows: Annotated[
+        int,
+        about(
+            "Number of approved voids, paid-outs and repayments in counted shifts, except the "
+            "voids that the organization's own account approved in the workspace."
+        ),
+    ]
     unsent_scans: Annotated[int, about("Number of scans that devices last reported as unsent.")]
     revenue: Revenue
     headcount: Annotated[NightHeadcountView, about("The people of all channels.")]
@@ -214,6 +221,7 @@ def report_view(event_id: str, report: NightReport) -> NightReportView:
         pending_voids=caveats.pending_voids,
         shift_conflicts=caveats.shift_conflicts,
         closed_without_device=caveats.closed_without_device,
+        staff_outflows=caveats.staff_outflows,
         unsent_scans=caveats.unsent_scans,
         revenue=major(sales.revenue, currency),
         headcount=NightHeadcountView(

@@ -9,11 +9,20 @@ import { formatCount } from "@/workspace/reports/numbers";
 
 const { report } = defineProps<{ report: NightReport }>();
 
+const CAVEATS = [
+  "openShifts",
+  "pendingVoids",
+  "unsentScans",
+  "shiftConflicts",
+  "closedWithoutDevice",
+  "staffOutflows",
+] as const;
+
 const amount = (value: number) => formatMoney(value, report.currency);
 const warnings = computed(() =>
-  (["openShifts", "pendingVoids", "unsentScans", "shiftConflicts", "closedWithoutDevice"] as const)
-    .filter((name) => report[name])
-    .map((name) => t(`nightReport.${name}`, { count: report[name] })),
+  CAVEATS.filter((name) => report[name]).map((name) =>
+    t(`nightReport.${name}`, { count: report[name] }),
+  ),
 );
 </script>
 
