@@ -18,5 +18,5 @@ export async function api(page: Page, method: string, path: string, options: obj
     response = await send({ "X-Step-Up-Token": (await confirmation.json()).stepUpToken });
   }
   await expect(response).toBeOK();
-  return response.json();
+  return response.status() === 204 ? undefined : response.json();
 }

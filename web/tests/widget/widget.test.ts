@@ -68,7 +68,7 @@ test.each([
     "a:2,b:1",
   ],
 ])("a link's selection is reduced to %s", (_name, first, limits, linked, expected) => {
-  const stock = { totalQuantity: 50, availableQuantity: 50, withheldQuantity: 0 };
+  const stock = { totalQuantity: 50, availableQuantity: 50 };
   const types = [
     { ...stock, id: "a", ...first },
     { ...stock, id: "b" },

@@ -13,7 +13,7 @@ function placesLeft(types: TicketType[], { capacity }: Limits): number {
   const taken = (type: TicketType) =>
     type.totalQuantity -
     type.availableQuantity -
-    type.withheldQuantity -
+    (type.withheldQuantity ?? 0) -
     (type.resaleQuantity ?? 0);
   return types.reduce((left, type) => left - taken(type), capacity ?? Infinity);
 }
