@@ -139,6 +139,14 @@ def link_node(folder: Path, report: Report) -> None:
     STACK.link(folder, "node", "npm", "npx")
 
 
+def python_path(report: Report) -> Path:
+    """Return the locked Python interpreter. Without micromamba, return the running one."""
+    if not STACK.is_available():
+        return Path(sys.executable)
+    STACK.install(report)
+    return STACK.prefix / "bin" / "python3"
+
+
 def _report(line: str) -> None:
     sys.stderr.write(f"{line}\n")
 
@@ -148,10 +156,14 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m local.conda")
     add = parser.add_subparsers(dest="command", required=True).add_parser
     add("node", help="link Node.js into .cache/bin")
+    add("python", help="print the path of the locked Python interpreter")
     add("release", help="install the release tools and print their directory")
+    command = parser.parse_args().command
     try:
-        if parser.parse_args().command == "node":
+        if command == "node":
             link_node(LINKS, _report)
+        elif command == "python":
+            sys.stdout.write(f"{python_path(_report)}\n")
         else:
             RELEASE.install(_report)
             sys.stdout.write(f"{RELEASE.prefix / 'bin'}\n")
