@@ -7,6 +7,7 @@ import msgspec
 
 from services.contracts.messages import ENVELOPES, MESSAGES, Message
 from services.contracts.topology import EXCHANGE, Queue
+from services.kit.runtime.docstrings import dedented
 
 REF = "#/components/schemas/{name}"
 
@@ -26,7 +27,7 @@ def document(queues: Sequence[Queue], version: str) -> dict[str, Any]:
         "operations": _operations(queues),
         "components": {
             "messages": {message.__name__: _message(message) for message in MESSAGES},
-            "schemas": dict(sorted(schemas.items())),
+            "schemas": {name: dedented(schemas[name]) for name in sorted(schemas)},
         },
     }
 

@@ -3,6 +3,7 @@
 Litestar's own generator drops class docstrings and the formats of nested annotations.
 """
 
+import inspect
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
@@ -11,6 +12,8 @@ from litestar.datastructures import UploadFile
 from litestar.openapi.spec import Reference, Schema
 from litestar.plugins import OpenAPISchemaPlugin
 from litestar.typing import FieldDefinition
+
+from services.kit.runtime.docstrings import dedented
 
 REF = "#/components/schemas/{name}"
 
@@ -47,7 +50,7 @@ class StructSchemas(OpenAPISchemaPlugin):
         for base, by_tag in self._variants:
             mapping = {tag: reference(struct) for tag, struct in by_tag.items()}
             schemas[base.__name__] = {
-                "description": base.__doc__,
+                "description": inspect.getdoc(base),
                 "oneOf": [{"$ref": target} for target in mapping.values()],
                 "discriminator": {"propertyName": "type", "mapping": mapping},
             }
@@ -62,7 +65,7 @@ def reference(named_type: type) -> str:
 def components(types: Iterable[type]) -> dict[str, Any]:
     """Return the schemas of the types and of all types nested in them, by name."""
     _, schemas = msgspec.json.schema_components(list(types), schema_hook=_file, ref_template=REF)
-    return {name: simplified(schema) for name, schema in schemas.items()}
+    return {name: simplified(dedented(schema)) for name, schema in schemas.items()}
 
 
 def simplified(node: Any) -> Any:
