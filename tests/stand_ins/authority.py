@@ -29,8 +29,24 @@ class CertificateAuthority:
         self._key = ec.generate_private_key(ec.SECP256R1())
         self._name = _name(f"authority of {folder.name}")
         constraints = x509.BasicConstraints(ca=True, path_length=None)
-        self._ca_builder = _builder(self._name, self._name, self._key).add_extension(
-            constraints, critical=True
+        # Python 3.13 rejects a chain without the key usage and key identifiers of RFC 5280.
+        usage = x509.KeyUsage(
+            digital_signature=False,
+            content_commitment=False,
+            key_encipherment=False,
+            data_encipherment=False,
+            key_agreement=False,
+            key_cert_sign=True,
+            crl_sign=True,
+            encipher_only=False,
+            decipher_only=False,
+        )
+        key_id = x509.SubjectKeyIdentifier.from_public_key(self._key.public_key())
+        self._ca_builder = (
+            _builder(self._name, self._name, self._key)
+            .add_extension(constraints, critical=True)
+            .add_extension(usage, critical=True)
+            .add_extension(key_id, critical=False)
         )
         self.pem = _pem(self._ca_builder.sign(self._key, hashes.SHA256()))
         self.file = folder / "ca.crt"
@@ -44,9 +60,11 @@ class CertificateAuthority:
         except ValueError:
             name = x509.DNSName(host)
         alternative_name = x509.SubjectAlternativeName([name, *map(x509.DNSName, aliases)])
+        issuer_id = x509.AuthorityKeyIdentifier.from_issuer_public_key(self._key.public_key())
         signed = (
             _builder(_name(host), self._name, key)
             .add_extension(alternative_name, critical=False)
+            .add_extension(issuer_id, critical=False)
             .sign(self._key, hashes.SHA256())
         )
         private = key.private_bytes(
