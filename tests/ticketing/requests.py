@@ -743,9 +743,10 @@ async def _return_tickets(scene: Scene, route_case: RouteCase) -> Call:
 @request("ticketing GET /organizations/{user_id}/seller")
 @request("ticketing POST /organizations/{user_id}/seller/verification")
 @request("ticketing GET /internal/people/{user_id}")
+@request("ticketing GET /internal/organizations/{organization_id}/sender")
 async def _seller(scene: Scene, route_case: RouteCase) -> Call:
     (await scene.client.set_seller(scene.owner)).raise_for_status()
-    return Call(route_case.path.format(user_id=scene.owner.id))
+    return Call(route_case.path.format(user_id=scene.owner.id, organization_id=scene.owner.id))
 
 
 @request("ticketing PUT /organizations/{user_id}/seller")
@@ -913,7 +914,6 @@ async def _new_contact(scene: Scene) -> str:
 @request("ticketing GET /organizations/{organization_id}/audience/size")
 @request("ticketing GET /organizations/{organization_id}/audience/contacts")
 @request("ticketing GET /organizations/{organization_id}/audience/csv")
-@request("ticketing GET /internal/organizations/{organization_id}/sender")
 @request("ticketing GET /users/{user_id}/subscriptions")
 @request("ticketing GET /events/{event_id}/consent-requests")
 @request("ticketing GET /events/{event_id}/sale-alert")
