@@ -245,9 +245,10 @@ test: test-tools ## run lint and the unit, storage and integration tests; use th
 		test-integration lint test-storage test-unit
 	@scripts/test-summary $(REPORTS) vitest unit storage integration
 
+test-system: report := system
 test-system: test-tools ## test permissions, contract, privacy, Keycloak, sockets, operator and attacks on the full stack [long=1]
 	@$(BIN)/python -m local prometheus
-	@$(call pytest,system,$(SYSTEM))
+	@$(call pytest,$(report),$(SYSTEM))
 
 test-hostile: test-tools ## run only the attacks of test-system [long=1]
 	@$(call pytest,hostile,hostile)
