@@ -77,6 +77,11 @@ _FILLER_WORDS: Final = _any_of(
 _STAFF: Final = re.compile(
     f"(?:{_FILLER_WORDS})*(?:{_STAFF_WORDS})(?:{_STAFF_WORDS}|{_FILLER_WORDS})*"
 )
+# "Bass & Soul" and "Bass and Soul" are the same name.
+_CONJUNCTIONS: Final = "and n e ed und y et"
+_CONJUNCTION: Final = re.compile(
+    rf"[&+]|(?<=\S) (?:{'|'.join(_CONJUNCTIONS.split())}) ", re.IGNORECASE
+)
 # Longer names are not mistaken for a job title, and the limit bounds the pattern's backtracking.
 _MAX_STAFF_LETTERS: Final = 60
 
@@ -104,8 +109,10 @@ def _name_skeleton(name: str) -> str:
 
 @functools.lru_cache(maxsize=4)
 def _site_pattern(site_name: str, words: str) -> re.Pattern[str] | None:
-    skeleton = _name_skeleton(site_name)
-    return re.compile(f"(?:{words})*(?:{_any_of(skeleton)})(?:{words})*") if skeleton else None
+    skeletons = (_name_skeleton(part) for part in _CONJUNCTION.split(site_name))
+    parts = [f"(?:{_any_of(skeleton)})" for skeleton in skeletons if skeleton]
+    name = f"(?:{_any_of(_CONJUNCTIONS)})?".join(parts)
+    return re.compile(f"(?:{words})*{name}(?:{words})*") if name else None
 
 
 def _is_site_name_with(name: str, words: str) -> bool:

@@ -61,6 +61,9 @@ def test_language_that_is_not_offered_stays_in_accounts_and_payments() -> None:
         ("Sunset", "Official 5un-set Security Team"),
         ("Club 27", "club27 admin"),
         ("Ночь", "Ночь Support"),
+        ("Bass & Soul", "Bass and Soul Support"),
+        ("Bass & Soul", "Bass + Soul Support"),
+        ("Luna e Sole", "Luna & Sole Assistenza"),
     ],
 )
 def test_site_name_with_staff_word_is_an_imitation(site: str, name: str) -> None:
