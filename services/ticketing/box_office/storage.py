@@ -139,6 +139,16 @@ class MongoShifts:
         rows = self._entries.find({"orderId": order_id}, session=mongo.session())
         return [from_document(row, Entry) async for row in rows.sort("receivedAt")]
 
+    async def list_disregarded_voids(self, payment: Entry) -> Sequence[Entry]:
+        """Return the oldest voids that were disregarded because their payment was."""
+        query = {
+            "targetId": payment.entry_id,
+            "eventId": payment.event_id,
+            "shiftId": payment.shift_id,
+            "conflict": payment.conflict,
+        }
+        return await self._list_entries(query, 1)
+
     async def list_voids(self, shift: Shift) -> Sequence[Entry]:
         """Return the latest voids of a shift, newest first."""
         query = {"eventId": shift.event_id, "shiftId": shift.shift_id, **IS_VOID}

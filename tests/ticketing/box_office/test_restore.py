@@ -10,6 +10,7 @@ from services.ticketing.box_office import wiring
 from ticketing.box_office import night as fixtures
 from ticketing.box_office.harness import FLOAT, PRICE
 from ticketing.box_office.night import Night
+from ticketing.box_office.test_shifts import BALANCE, balance, book_table
 from ticketing.wiring import UseCases, core_on
 
 night = fixtures.night
@@ -115,3 +116,32 @@ async def test_restore_repeats_a_count_and_accepts_only_the_entries_before_it(
     ]
     log = await night.database["revocations"].find({"_id": {"$regex": night.event_id}}).to_list()
     assert [word for word in ("Ada", "Phone", "Ice") if word in str(log)] == []
+
+
+@pytest.mark.parametrize("is_voided", [False, True])
+async def test_repayment_counts_if_it_is_uploaded_again_before_its_payment(
+    night: Night, back_up: BackUp, *, is_voided: bool
+) -> None:
+    order_id = await book_table(night)
+    first, second = await night.till(), await night.till()
+    await second.upload(balance(second, order_id))
+    restore = await back_up()
+    excess = balance(first, order_id)
+    entries = [balance(second, order_id, -BALANCE)]
+    assert await first.upload(excess) + await second.upload(*entries) == ["already-paid", "stored"]
+    if is_voided:
+        entries.append(second.entry("void", targetId=entries[0]["id"], reason="Mistake"))
+        await second.upload(entries[1])
+        await night.call("POST", f"box-office/voids/{entries[1]['id']}/decision", isApproved=True)
+    entries.append(second.entry("close", amount=FLOAT + BALANCE if is_voided else FLOAT))
+    await second.upload(entries[-1])
+    ledger = await night.ledger()
+
+    await restore()
+
+    assert (await second.upload(*entries))[0] == "wrong-price"
+    assert await first.upload(excess) == ["already-paid"]
+    assert (await second.sync())["shift"]["result"]["difference"] == 0
+    assert await night.ledger() == ledger
+    is_owed = await first.pay(balance(first, order_id, -BALANCE)) == "accepted"
+    assert is_owed == is_voided

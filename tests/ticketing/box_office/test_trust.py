@@ -122,6 +122,19 @@ async def test_repayment_that_is_not_owed_lowers_no_sum(night: Night, tender: st
     assert (line["quantity"], line["revenue"]) == (0, 0)
 
 
+async def test_backdated_payment_does_not_make_an_unrelated_repayment_count(night: Night) -> None:
+    order_id = await book_table(night)
+    till = await night.till()
+    backdated = balance(till, order_id, 1)
+    await till.upload(balance(till, order_id), balance(till, order_id, -BALANCE))
+    await night.call("POST", f"/orders/{order_id}/refund")
+    await till.close(FLOAT)
+
+    await till.upload(backdated)
+
+    assert (await till.sync())["shift"]["result"]["difference"] == -BALANCE - 1
+
+
 def card_balance(till: Till, order_id: str, amount: int = BALANCE) -> dict[str, Any]:
     return {**balance(till, order_id, amount), "tender": "card"}
 

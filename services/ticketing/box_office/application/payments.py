@@ -1,7 +1,7 @@
 """Applies the payments that a cashier takes: ticket sales and the balances of tables."""
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from msgspec.structs import replace
@@ -207,12 +207,27 @@ class TableBalances:
         owed = table_bookings.balance_to_return(order)
         if -entry.amount > owed:
             # If it counted, a cashier could keep the money and still have a matching drawer.
-            return entry.disregarded("wrong-price")
+            return replace(entry.disregarded("wrong-price"), order_id=order.id)
         if entry.tender == "cash" and -entry.amount > owed - await self._paid_by_card(order):
             # The server cannot verify a card payment, so an invented one must not release cash.
             return entry.disregarded("wrong-tender")
         await self._write(order, table_bookings.with_repayment(order, -entry.amount))
         return entry
+
+    async def list_early_repayments(self, payment: Entry) -> Sequence[Entry]:
+        """Return the repayments that were made after a payment, but arrived before it."""
+        entries = await self.shifts.list_by_order(payment.order_id) if payment.order_id else ()
+        return [item for item in entries if item.is_disregarded and item.at >= payment.at]
+
+    async def repay_again(self, repayment: Entry, payment: Entry) -> Entry | None:
+        """Apply a disregarded repayment. Return None unless only `payment` was missing for it."""
+        order = await self.orders.get(repayment.order_id or "")
+        if order is None:
+            return None
+        if -repayment.amount <= table_bookings.balance_to_return(order) - payment.amount:
+            return None
+        entry = await self._repay(order, repayment.regarded())
+        return None if entry.is_disregarded else entry
 
     async def _paid_by_card(self, order: Order) -> int:
         """Return a booking's card payments, less their voids and the repayments by card."""
@@ -236,6 +251,7 @@ class TableBalances:
             item.id: item.amount
             for item in entries
             if item.kind == "balance" and item.entry_id not in voided_ids
+            if not item.is_disregarded
         }
         await self._write(order, table_bookings.with_remaining_payments(order, amounts))
 

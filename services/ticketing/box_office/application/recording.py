@@ -181,12 +181,31 @@ class EntryRecorder:
         await self.shift_writer.append(shift, entry)
         if entry.void_state == "pending":
             await self.voids.repeat_decision(entry.event_id, entry.entry_id)
+        if entry.kind == "balance" and not entry.is_repayment:
+            await self._count_early_repayments(entry)
         if entry.kind in AUDITED_KINDS and entry.conflict is None:
             action = AUDITED_KINDS[entry.kind]
             await audit.record(
                 self.outbox, device_entry(session.device, session.event, action, shift.shift_id)
             )
         return entry
+
+    async def _count_early_repayments(self, payment: Entry) -> None:
+        """After a restore, the device that paid a balance back can be the first to upload."""
+        for early in await self.table_balances.list_early_repayments(payment):
+            repayment = await self.table_balances.repay_again(early, payment)
+            if repayment is None:
+                continue
+            await self._replace(early, repayment)
+            for void in await self.shifts.list_disregarded_voids(early):
+                await self._replace(void, await self._with_target(void.regarded(), early.entry_id))
+                await self.voids.repeat_decision(void.event_id, void.entry_id)
+
+    async def _replace(self, disregarded: Entry, entry: Entry) -> None:
+        if shift := await self.shifts.get(entry.event_id, entry.shift_id):
+            await self.shift_writer.append(
+                await self.shift_writer.remove(shift, disregarded), entry
+            )
 
     async def _apply(self, session: DeviceSession, shift: Shift, entry: Entry) -> Entry:
         """Apply an entry of the device that works the shift, and return it with its conflict."""

@@ -102,7 +102,7 @@ class Decision(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
 
 
 class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """A row of a shift's log. Only a void changes after it is stored, by its `decision`.
+    """A row of a shift's log. An entry that counts never changes, except for a void's `decision`.
 
     A void repeats the tender, the lines, the amount and the order of the payment that it cancels.
 
@@ -200,6 +200,10 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def disregarded(self, conflict: EntryConflict) -> "Entry":
         """Return a copy that is only listed."""
         return msgspec.structs.replace(self, conflict=conflict, is_disregarded=True, order_id=None)
+
+    def regarded(self) -> "Entry":
+        """Return a copy of a disregarded entry that can be applied again."""
+        return msgspec.structs.replace(self, conflict=None, is_disregarded=False)
 
     def cancelling(self, payment: "Entry") -> "Entry":
         """Return a copy of a void that waits for a decision on a payment."""
