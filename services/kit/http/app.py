@@ -1,6 +1,6 @@
 """Builds a service's Litestar application: authentication, errors, probes and API docs."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
@@ -154,9 +154,26 @@ async def _issue_link(request: AnyRequest) -> Response[Any]:
     links: download_links.DownloadLinks = await dependency(request, "download_links")
     caller: Identity = request.scope["auth"]
     caller.check_not_api_key("create a download link: request the file itself")
+    _check_query(request)
     if caller.actor_id is None:
         return await links.issue(request, caller, None)
     return await links.issue(request, await _identity(request), caller.user_id)
+
+
+def _check_query(request: AnyRequest) -> None:
+    """Validate the query of a request whose handler does not run, as Litestar would."""
+    for field in request.route_handler.parsed_fn_signature.parameters.values():
+        parameter = field.kwarg_definition
+        if not isinstance(parameter, QueryParameter) or field.is_non_string_sequence:
+            continue
+        name = parameter.name or field.name
+        if (text := request.query_params.get(name)) is None:
+            continue
+        try:
+            msgspec.convert(text, field.annotation, strict=False)
+            msgspec.convert(text, Annotated[str, msgspec.Meta(max_length=parameter.max_length)])
+        except msgspec.ValidationError as error:
+            raise invalid_error(error, name) from error
 
 
 async def dependency(connection: AnyConnection, name: str) -> Any:
@@ -281,13 +298,14 @@ async def parse_body(request: AnyRequest) -> None:
     if encoding == RequestEncodingType.MULTI_PART:
         await multipart.parse_form(request)
     elif encoding == RequestEncodingType.JSON and data:
-        _check_types(await request.body(), data.annotation)
+        dependencies = request.route_handler.resolve_dependencies()
+        _check_types(await request.body(), data.annotation, dependencies)
     elif encoding == RequestEncodingType.URL_ENCODED:
         # Litestar caches 1,024 form bodies of any size, which lets a client exhaust memory.
         parse_url_encoded_form_data.cache_clear()
 
 
-def _check_types(content: bytes, body_type: Any) -> None:
+def _check_types(content: bytes, body_type: Any, dependency_names: Container[str]) -> None:
     """Reject JSON values that Litestar would coerce, such as 0 for false or "1" for 1.
 
     Other errors are left to Litestar, which reports all invalid fields together.
@@ -301,22 +319,24 @@ def _check_types(content: bytes, body_type: Any) -> None:
         try:
             msgspec.json.decode(content, type=body_type)
         except msgspec.ValidationError as error:
-            _decode_lax(content, body_type)
+            _decode_lax(content, body_type, dependency_names)
             raise invalid_error(error, "body") from error
 
 
-def _decode_lax(content: bytes, body_type: Any) -> None:
+def _decode_lax(content: bytes, body_type: Any, dependency_names: Container[str]) -> None:
     """Decode JSON with Litestar's lax rules, to find out whether Litestar would accept it.
 
     Raises:
         msgspec.ValidationError: Litestar would reject the body.
-        InvalidError: The error message is so long that Litestar would take minutes to parse it.
+        InvalidError: Litestar would take minutes to parse the long error message, or would respond
+            with 500 because the invalid field has the name of a dependency.
     """
     try:
         msgspec.convert(msgspec.json.decode(content), body_type, strict=False)
     except msgspec.ValidationError as error:
-        if len(str(error)) > MAX_ERROR_LENGTH:
-            raise invalid_error(error, "body") from error
+        invalid = invalid_error(error, "body")
+        if len(str(error)) > MAX_ERROR_LENGTH or invalid.field in dependency_names:
+            raise invalid from error
         raise
 
 

@@ -4,10 +4,11 @@ from collections.abc import Iterator
 from typing import Annotated
 
 import httpx
+import msgspec
 import pytest
-from litestar import Litestar, get
+from litestar import Litestar, get, post
 from litestar.di import NamedDependency, Provide
-from litestar.params import FromQuery, QueryParameter
+from litestar.params import FromQuery, JSONBody, QueryParameter
 from litestar.testing import TestClient
 
 from services.contracts.errors import ForbiddenError
@@ -35,6 +36,14 @@ async def count(first: FromQuery[int], last: FromQuery[int]) -> int:
     return last - first
 
 
+class Sorting(msgspec.Struct):
+    order: Annotated[list[str], msgspec.Meta(min_length=1)]
+
+
+async def sort(data: JSONBody[Sorting], order: NamedDependency[str]) -> str:
+    return f"{order} {data.order}"
+
+
 async def forbid(*_: object) -> None:
     raise ForbiddenError("forbidden")
 
@@ -45,6 +54,7 @@ def client() -> Iterator[TestClient[Litestar]]:
     routes = [
         get("/public", dependencies=dependencies, legacy=True)(search),
         get("/count")(count),
+        post("/sort", dependencies=dependencies)(sort),
         get("/secured", dependencies=dependencies, security=BEARER, guards=[forbid])(search),
         get("/forbidden", dependencies=dependencies, guards=[forbid])(search),
     ]
@@ -97,3 +107,11 @@ def test_route_without_legacy_option_lists_invalid_fields_in_problem_details(
 
 def test_unknown_path_returns_legacy_error_format(client: TestClient[Litestar]) -> None:
     assert client.get("/unknown").text == "Not Found"
+
+
+def test_invalid_body_field_with_the_name_of_a_dependency_returns_400(
+    client: TestClient[Litestar],
+) -> None:
+    response = client.post("/sort", json={"order": []})
+    assert response.status_code == 400
+    assert response.json()["detail"] == "order: expected a list of at least 1 items"

@@ -68,6 +68,18 @@ async def test_link_works_only_for_its_url_and_until_it_expires(
     assert (page.status_code, page.content) == (401, download_links.FAILURE_PAGE)
 
 
+async def test_invalid_query_gets_no_link(door: Door) -> None:
+    response = await door.backend.ticketing(
+        "GET",
+        f"/events/{door.sale.event_id}/promo-codes/csv",
+        headers=door.sale.club.auth | PREFER_LINK,
+        params={"batchId": "x" * 256},
+    )
+
+    assert response.status_code == 400
+    assert response.json()["detail"] == "batchId: expected text of at most 255 characters"
+
+
 @pytest.mark.parametrize("change", ["reissue", "transfer", "refund"])
 async def test_ticket_links_end_when_a_ticket_changes(door: Door, change: str) -> None:
     backend = door.backend
