@@ -19,8 +19,9 @@ async function expandPage(page: Page): Promise<void> {
       elements.reduce((sum, element) => sum + element.getBoundingClientRect().height, 1),
     );
   let previousHeight = 0;
+  let height = 844;
   // The page always exceeds the viewport by the height of the footer and the tab bar.
-  for (let height = 844; height > previousHeight + footerHeight;) {
+  while (height > previousHeight + footerHeight) {
     previousHeight = height;
     await page.setViewportSize({ width: 390, height });
     // Lazy content starts loading in the frame after it enters the viewport.
@@ -31,6 +32,8 @@ async function expandPage(page: Page): Promise<void> {
     await expect(page.locator("[aria-busy=true]")).toHaveCount(0);
     height = await page.evaluate(() => document.documentElement.scrollHeight);
   }
+  // The content can still end behind the tab bar.
+  await page.setViewportSize({ width: 390, height });
 }
 
 // These tests are slow because expanding a page loads more content and axe inspects all of it.

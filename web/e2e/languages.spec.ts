@@ -2,6 +2,7 @@
  * Checks every page for untranslated text, and its layout with long words and right-to-left text.
  */
 import { expect, test, type Page } from "@playwright/test";
+import { deviceName } from "../src/users/security/deviceName";
 import {
   clippedTexts,
   horizontalOverflow,
@@ -32,8 +33,10 @@ const seen = new Set<string>();
 function collectResponseStrings(page: Page, path: string): Set<string> {
   const texts = new Set(["EvenToNight", path.split("=").at(-1) ?? ""]);
   const gather = (value: unknown): void => {
-    if (typeof value === "string") texts.add(value.trim().replace(/^https:\/\//, ""));
-    else if (value && typeof value === "object") Object.values(value).forEach(gather);
+    if (typeof value === "string") {
+      texts.add(value.trim()).add(value.trim().replace(/^https:\/\//, ""));
+      for (const name of deviceName(value).split(" · ")) texts.add(name);
+    } else if (value && typeof value === "object") Object.values(value).forEach(gather);
   };
   page.on("response", async (response) => {
     if (!response.headers()["content-type"]?.includes("json")) return;

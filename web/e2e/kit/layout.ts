@@ -16,7 +16,9 @@ export function clippedTexts(): string[] {
     const textRect = range.getBoundingClientRect();
     let isNearest = true;
     for (let box: Element | null = parent; box && box !== document.body; box = box.parentElement) {
-      const { display, overflowX, overflowY } = getComputedStyle(box);
+      const { clipPath, display, overflowX, overflowY } = getComputedStyle(box);
+      // Some layouts hide a heading from all but screen readers.
+      if (clipPath === "inset(50%)") break;
       if (display === "inline" || display === "contents") continue;
       // Text in a scrollable container is still reachable.
       if (/auto|scroll/.test(overflowX + overflowY)) break;

@@ -43,6 +43,7 @@ onUnmounted(() => clearInterval(timer));
       <AuditTable v-slot="{ entry }" :entries="entries">
         <RouterLink
           v-if="entry.caseId && !filters.caseId"
+          class="case"
           :to="{ name: 'adminCase', params: { id: entry.caseId } }"
           >{{ t("admin.audit.viewCase") }}</RouterLink
         >
@@ -58,3 +59,12 @@ onUnmounted(() => clearInterval(timer));
     <p v-else class="panel quiet" role="status">{{ t("admin.noResults") }}</p>
   </QueryResult>
 </template>
+
+<style scoped>
+/* The link can directly follow another one, so it needs the minimum size of a target. */
+.case {
+  display: inline-flex;
+  align-items: center;
+  min-block-size: 1.5rem;
+}
+</style>
