@@ -99,7 +99,7 @@ test("an organizer signs in on a phone and can reach every section", async ({ pa
       paths.add(new URL(page.url()).pathname);
     }
   }
-  expect(paths.size).toBe(12);
+  expect(paths.size).toBe(13);
 });
 
 test("the reviews section offers a reply form", async ({ page }) => {
