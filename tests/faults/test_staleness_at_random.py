@@ -100,6 +100,7 @@ class Model:
     async def _read(self, event: VersionedEvent, reader: Person | None) -> None:
         auth = reader.auth if reader else {}
         requested_at = time.monotonic()
+        first_version = len(event.acknowledged)
         if self.rng.random() < 1 / 2:
             response = await self.clients.request("events", "GET", f"/{event.id}", headers=auth)
             assert response.status_code in {200, 403, 404}, response.text
@@ -114,7 +115,11 @@ class Model:
             returned = next((item for item in items if item["eventId"] == event.id), None)
         age = event.age(returned, requested_at, is_private=reader is self.owner)
         if reader is self.owner:
-            assert returned is not None
+            assert returned is not None, (
+                f"{response.url} responded with {response.status_code}: {response.text[:200]}, "
+                f"at versions {first_version} to {len(event.acknowledged)} "
+                f"of an event that is public from {event.public_from}"
+            )
             assert age == 0, "the writer received a stale response"
         self.max_staleness = max(self.max_staleness, age)
 

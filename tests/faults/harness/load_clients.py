@@ -89,7 +89,8 @@ class LoadClients:
             response = await self.request("users", "POST", "/register", json=body, headers=headers)
             if response.status_code == 201:
                 return response.json()
-            if response.status_code == 400:
+            # Redeliveries for an account that exists can use up its quota of verification emails.
+            if response.status_code == 400 or "too many mails" in response.text:
                 return await self._signed_in(body["username"])
             return response
 
