@@ -63,6 +63,10 @@ class Cashiers:
     async def _session(self, drawer: Drawer) -> DeviceSession:
         return await self._entrance.door.sessions.authenticate(drawer.token)
 
+    async def _is_expired(self, drawer: Drawer) -> bool:
+        """Return whether the device's new entries are disregarded."""
+        return (await self._session(drawer)).status == "expired"
+
     def _report(self, drawer: Drawer, kind: EntryKind, **fields: Any) -> EntryReport:
         return EntryReport(
             id=f"entry-{self._platform.next_number()}",
@@ -131,13 +135,15 @@ class Cashiers:
         """Void a sale, perhaps after its event has moved or was cancelled."""
         drawers = [drawer for drawer in self.drawers if drawer.sales and drawer.counted is None]
         drawer = self._simulation.random.choice(drawers) if drawers else await self.sell()
-        sale = drawer.sales.pop()
-        void = self._report(drawer, "void", target_id=sale.id, reason="Wrong tender")
+        void = self._report(drawer, "void", target_id=drawer.sales[-1].id, reason="Wrong tender")
+        is_expired = await self._is_expired(drawer)
         await self._upload(drawer, void)
-        seller = as_user(drawer.listing.seller)
-        await self._send(
-            lambda office: office.voids.decide(seller, drawer.listing.id, void.id, is_approved=True)
-        )
+        if not is_expired:
+            drawer.sales.pop()
+            seller, event_id = as_user(drawer.listing.seller), drawer.listing.id
+            await self._send(
+                lambda office: office.voids.decide(seller, event_id, void.id, is_approved=True)
+            )
         await self.check()
 
     async def count(self) -> None:
@@ -145,7 +151,14 @@ class Cashiers:
         drawers = [drawer for drawer in self.drawers if drawer.counted is None]
         drawer = drawers[0] if drawers else await self.sell()
         drawer.counted = FLOAT + drawer.taken("cash") - self._simulation.random.choice([0, 500])
-        await self._upload(drawer, self._report(drawer, "close", amount=drawer.counted))
+        if await self._is_expired(drawer):
+            listing = drawer.listing
+            counted = money.major(drawer.counted, listing.currency)
+            await self._use_cases().management.close_shift(
+                as_user(listing.seller), listing.id, drawer.shift_id, counted
+            )
+        else:
+            await self._upload(drawer, self._report(drawer, "close", amount=drawer.counted))
         await self._use_cases().states.allotments.release_unused()
         await self.check()
 

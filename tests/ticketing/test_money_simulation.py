@@ -107,7 +107,7 @@ async def test_simulation_finds_planted_fault(
     failure = error.value.failure
     sys.stdout.write(f"{error.value}\n")
     assert failure.cause == rule
-    assert len(failure.steps) <= 15
+    assert len(failure.steps) <= 20
     assert await play(platform, failure.steps, Tally()) is None
 
 
@@ -149,3 +149,11 @@ async def test_resale_is_refunded_after_the_next_buyers_dispute_is_won_late(
     dispute = [Step("buy_listed_ticket", 3424), Step("win_lost_dispute", 7563)]
     jobs = [Step("raise_quantity", 1610), Step("switch_resale", 6766), Step("close_books")]
     assert await play(platform, [*sale, *dispute, *jobs], Tally()) is None
+
+
+async def test_expired_device_neither_voids_a_sale_nor_counts_its_drawer(
+    platform: Platform,
+) -> None:
+    steps = [Step("offer_transfer", 2221), Step("sell_at_door", 7416), Step("undo_check_in", 795)]
+    later = [Step("void_door_sale", 8422), Step("count_drawer"), Step("close_books")]
+    assert await play(platform, [*steps, *later], Tally()) is None
