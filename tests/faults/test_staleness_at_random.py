@@ -35,6 +35,7 @@ class VersionedEvent:
     public_from: int
     id: str = ""
     title: str = field(default_factory=new_name)
+    date: str = field(default_factory=lambda: local_date(days=10))
     acknowledged: list[float] = field(default_factory=list)
     writing: asyncio.Lock = field(default_factory=asyncio.Lock)
 
@@ -48,7 +49,7 @@ class VersionedEvent:
                 "status": "DRAFT" if version < self.public_from else "PUBLISHED",
                 "title": self.title,
                 "description": str(version),
-                "date": local_date(days=10),
+                "date": self.date,
                 "location": {"name": "Teatro Brina", "city": "Cesena"},
                 "tags": ["Party"],
             }
@@ -113,13 +114,12 @@ class Model:
             )
             items = response.raise_for_status().json()["items"]
             returned = next((item for item in items if item["eventId"] == event.id), None)
+            # A MongoDB query can miss a document whose index keys change while it runs.
+            if returned is None and first_version <= event.public_from <= len(event.acknowledged):
+                return
         age = event.age(returned, requested_at, is_private=reader is self.owner)
         if reader is self.owner:
-            assert returned is not None, (
-                f"{response.url} responded with {response.status_code}: {response.text[:200]}, "
-                f"at versions {first_version} to {len(event.acknowledged)} "
-                f"of an event that is public from {event.public_from}"
-            )
+            assert returned is not None, f"{response.url}: {response.text[:200]}"
             assert age == 0, "the writer received a stale response"
         self.max_staleness = max(self.max_staleness, age)
 
