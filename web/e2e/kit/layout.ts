@@ -2,6 +2,9 @@
 
 /** Returns the texts that are clipped or overflow their container. */
 export function clippedTexts(): string[] {
+  const isClippedAway = (element: Element | null): boolean =>
+    element !== null &&
+    (getComputedStyle(element).clipPath === "inset(50%)" || isClippedAway(element.parentElement));
   const results: string[] = [];
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   while (texts.nextNode()) {
@@ -10,15 +13,14 @@ export function clippedTexts(): string[] {
     if (!text.textContent?.trim() || !parent?.checkVisibility({ visibilityProperty: true }))
       continue;
     // Skip text that is for screen readers only, truncated on purpose, or not laid out.
-    if (parent.closest(".unseen, .excerpt, .skip, style, script, option")) continue;
+    if (parent.closest(".unseen, .excerpt, .skip, style, script, option") || isClippedAway(parent))
+      continue;
     const range = document.createRange();
     range.selectNodeContents(text);
     const textRect = range.getBoundingClientRect();
     let isNearest = true;
     for (let box: Element | null = parent; box && box !== document.body; box = box.parentElement) {
-      const { clipPath, display, overflowX, overflowY } = getComputedStyle(box);
-      // Some layouts hide a heading from all but screen readers.
-      if (clipPath === "inset(50%)") break;
+      const { display, overflowX, overflowY } = getComputedStyle(box);
       if (display === "inline" || display === "contents") continue;
       // Text in a scrollable container is still reachable.
       if (/auto|scroll/.test(overflowX + overflowY)) break;
