@@ -161,7 +161,7 @@ async def _issue_link(request: AnyRequest) -> Response[Any]:
 
 
 def _check_query(request: AnyRequest) -> None:
-    """Validate the query of a request whose handler does not run, as Litestar would."""
+    """Check the query's types and maximum lengths. Litestar does so only if the handler runs."""
     for field in request.route_handler.parsed_fn_signature.parameters.values():
         parameter = field.kwarg_definition
         if not isinstance(parameter, QueryParameter) or field.is_non_string_sequence:

@@ -145,3 +145,15 @@ async def test_repayment_counts_if_it_is_uploaded_again_before_its_payment(
     assert await night.ledger() == ledger
     is_owed = await first.pay(balance(first, order_id, -BALANCE)) == "accepted"
     assert is_owed == is_voided
+
+
+async def test_cash_repayment_counts_once_an_earlier_cash_payment_arrives(night: Night) -> None:
+    order_id = await book_table(night)
+    first, second = await night.till(), await night.till()
+    lost = balance(first, order_id, 1_000)
+    await first.upload(balance(first, order_id), {**balance(first, order_id), "tender": "card"})
+    assert await second.upload(balance(second, order_id, -1_000)) == ["wrong-tender"]
+
+    assert await first.upload(lost) == ["already-paid"]
+
+    assert (await second.close(FLOAT - 1_000))["difference"] == 0

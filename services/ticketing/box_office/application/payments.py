@@ -204,13 +204,12 @@ class TableBalances:
         return entry if entry.amount == due else entry.with_conflict("wrong-price")
 
     async def _repay(self, order: Order, entry: Entry) -> Entry:
-        owed = table_bookings.balance_to_return(order)
-        if -entry.amount > owed:
+        if -entry.amount > await self._repayable(order, entry):
             # If it counted, a cashier could keep the money and still have a matching drawer.
-            return replace(entry.disregarded("wrong-price"), order_id=order.id)
-        if entry.tender == "cash" and -entry.amount > owed - await self._paid_by_card(order):
-            # The server cannot verify a card payment, so an invented one must not release cash.
-            return entry.disregarded("wrong-tender")
+            is_owed = -entry.amount <= table_bookings.balance_to_return(order)
+            disregarded = entry.disregarded("wrong-tender" if is_owed else "wrong-price")
+            # With its booking, the entry can be found when a missing payment arrives.
+            return replace(disregarded, order_id=order.id)
         await self._write(order, table_bookings.with_repayment(order, -entry.amount))
         return entry
 
@@ -220,14 +219,24 @@ class TableBalances:
         return [item for item in entries if item.is_disregarded and item.at >= payment.at]
 
     async def repay_again(self, repayment: Entry, payment: Entry) -> Entry | None:
-        """Apply a disregarded repayment. Return None unless only `payment` was missing for it."""
+        """Apply a disregarded repayment if `payment` has made it due. Otherwise return None."""
         order = await self.orders.get(repayment.order_id or "")
         if order is None:
             return None
-        if -repayment.amount <= table_bookings.balance_to_return(order) - payment.amount:
+        if repayment.tender == "cash" and payment.tender == "card":
             return None
-        entry = await self._repay(order, repayment.regarded())
-        return None if entry.is_disregarded else entry
+        limit = await self._repayable(order, repayment)
+        if not limit - payment.amount < -repayment.amount <= limit:
+            return None
+        return await self._repay(order, repayment.regarded())
+
+    async def _repayable(self, order: Order, repayment: Entry) -> int:
+        """Return the most that can be paid back with a repayment's tender."""
+        owed = table_bookings.balance_to_return(order)
+        if repayment.tender != "cash":
+            return owed
+        # The server cannot verify a card payment, so an invented one must not release cash.
+        return min(owed, owed - await self._paid_by_card(order))
 
     async def _paid_by_card(self, order: Order) -> int:
         """Return a booking's card payments, less their voids and the repayments by card."""
