@@ -121,12 +121,12 @@ class HttpMemberships:
         url = self._url.format(organization_id=organization_id, user_id=user_id)
         now = self._clock()
         cached = self._cache.get(url)
-        if cached is not None and now < cached[1]:
+        if cached is not None and now < cached[1] + CACHE_SECONDS:
             return cached[0]
         grant = await self._fetch(url)
         LOOKUPS.labels("not-a-member" if grant is None else "member").inc()
         if grant is not None:
-            self._cache[url] = (grant, now + CACHE_SECONDS)
+            self._cache[url] = (grant, now)
             self._cache.move_to_end(url)
             if len(self._cache) > MAX_CACHED:
                 self._cache.popitem(last=False)
