@@ -1,8 +1,10 @@
 """Tests of the users service's use cases with fakes: errors, messages and crash recovery."""
 
 import asyncio
+import contextlib
+import itertools
 from collections.abc import Awaitable, Callable
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from typing import Any
 from unittest.mock import AsyncMock, Mock
 
@@ -1088,6 +1090,29 @@ async def test_failed_verification_email_does_not_use_up_quota(
         await context.passwords.send_initial_verification(id_of(caller))
     await context.passwords.resend_verification(caller, id_of(caller), ADDRESS)
     assert context.keycloak.mails == [("verification", "anna@example.com")]
+
+
+async def test_redeliveries_during_a_storage_failure_do_not_use_up_the_mail_quota(
+    context: Context, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    increment = Counters.increment
+    writes = itertools.count(1)
+
+    async def fail_every_second(
+        counters: Counters, key: str, window: timedelta
+    ) -> tuple[int, timedelta]:
+        if next(writes) % 2 == 0:
+            raise UnavailableError("the disk is full")
+        return await increment(counters, key, window)
+
+    caller = await context.register()
+    with monkeypatch.context() as patched:
+        patched.setattr(Counters, "increment", fail_every_second)
+        for _ in range(MAILS_PER_RECIPIENT):
+            with contextlib.suppress(UnavailableError):
+                await context.passwords.send_initial_verification(id_of(caller))
+    await context.passwords.resend_verification(caller, id_of(caller), ADDRESS)
+    assert context.keycloak.mails == [("verification", "anna@example.com")] * 2
 
 
 async def test_new_export_deletes_previous_unread_archive(context: Context) -> None:

@@ -164,7 +164,7 @@ class PasswordUseCases:
             return
         recipient = domain.sign_in_name(record.email)
         try:
-            await self.throttle.consume_mail_quota(VERIFICATION, recipient)
+            await self.throttle.consume_first_mail_quota(user_id, recipient)
         except TooManyRequestsError:
             log.info("verification email skipped: recipient's quota used up", user_id=user_id)
             return
@@ -172,7 +172,7 @@ class PasswordUseCases:
             await self.accounts.send_verification(record.subject)
         except UnavailableError as error:
             # Limit retries, so that an undeliverable address cannot block the message queue.
-            if await self.throttle.restore_mail_quota(VERIFICATION, recipient):
+            if await self.throttle.record_failed_mail(VERIFICATION, recipient):
                 raise
             log.warning("verification email failed", error=str(error))
 

@@ -180,11 +180,19 @@ class Throttle:
             if count > limit:
                 raise _limit_error(subject, time_left)
 
-    async def restore_mail_quota(self, kind: str, recipient: str) -> bool:
-        """Restore the recipient's email quota after a failed send. Return whether to retry."""
+    async def consume_first_mail_quota(self, user_id: str, recipient: str) -> None:
+        """Count a new account's verification email once, however often it is attempted.
+
+        Raises:
+            TooManyRequestsError: the recipient has reached its limit.
+        """
+        attempt, _ = await self._counters.increment(_key("first-mail-of", user_id), HOUR)
+        if attempt == 1:
+            await self.consume_mail_quota(VERIFICATION, recipient)
+
+    async def record_failed_mail(self, kind: str, recipient: str) -> bool:
+        """Count a failed send, which may still have been delivered. Return whether to retry."""
         count, _ = await self._counters.increment(_key("failed-mails-to", kind, recipient), HOUR)
-        if count <= MAILS_PER_RECIPIENT:  # A failed send may still have been delivered.
-            await self._counters.reset(_key("mails-to", kind, recipient))
         return count < MAILS_PER_RECIPIENT
 
     async def consume_invitation_quota(self, organization_id: str, email: str) -> None:

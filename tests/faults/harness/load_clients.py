@@ -89,8 +89,7 @@ class LoadClients:
             response = await self.request("users", "POST", "/register", json=body, headers=headers)
             if response.status_code == 201:
                 return response.json()
-            # Redeliveries for an account that exists can use up its quota of verification emails.
-            if response.status_code == 400 or "too many mails" in response.text:
+            if response.status_code == 400:
                 return await self._signed_in(body["username"])
             return response
 
