@@ -157,3 +157,24 @@ async def test_cash_repayment_counts_once_an_earlier_cash_payment_arrives(night:
     assert await first.upload(lost) == ["already-paid"]
 
     assert (await second.close(FLOAT - 1_000))["difference"] == 0
+
+
+@pytest.mark.parametrize("is_payment_first", [False, True])
+async def test_repayment_counts_if_its_booking_has_ended_before_both_uploads(
+    night: Night, *, is_payment_first: bool
+) -> None:
+    """After a restore, the refund is reconciled before any device uploads its entries again."""
+    order_id = await book_table(night)
+    first, second = await night.till(), await night.till()
+    uploads = [
+        (first, balance(first, order_id, FLOAT)),
+        (second, balance(second, order_id, -FLOAT)),
+    ]
+    await night.call("POST", f"/orders/{order_id}/refund")
+
+    for till, entry in uploads if is_payment_first else reversed(uploads):
+        await till.upload(entry)
+
+    assert await first.pay(balance(first, order_id, -FLOAT)) == "price-changed"
+    await second.close(0)
+    assert (await second.sync())["shift"]["result"]["difference"] == 0

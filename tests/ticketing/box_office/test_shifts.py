@@ -332,6 +332,10 @@ async def test_balance_of_another_event_or_a_cancelled_booking_is_not_taken(
     assert await till.upload(balance(till, order_id)) == ["unknown-booking"]
     order = await night.database["orders"].find_one({"_id": order_id}) or {}
     assert "balanceEntryId" not in order["table"]
+    [booking] = await bookings(night)
+    assert (booking["isEnded"], booking["balanceToReturn"]["amount"]) == (True, BALANCE / 100)
+    assert await till.pay(balance(till, order_id, -BALANCE)) == "accepted"
+    assert await till.pay(balance(till, order_id, -BALANCE)) == "price-changed"
 
 
 async def test_names_are_erased_after_the_retention_period_but_the_sums_remain(

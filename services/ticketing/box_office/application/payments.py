@@ -190,12 +190,16 @@ class TableBalances:
     async def record(self, entry: Entry) -> Entry:
         """Apply a balance that was paid. What `take` would have rejected is a conflict."""
         order = await self.orders.get(entry.order_id or "")
-        if order is None or not _is_payable(order, entry):
+        if order is None or order.table is None or order.event_id != entry.event_id:
             if entry.is_repayment:
                 return entry.disregarded("unknown-booking")
             return replace(entry, conflict="unknown-booking", order_id=None)
         if entry.is_repayment:
             return await self._repay(order, entry)
+        if not _is_payable(order, entry):
+            # The venue owes this money to the party, whose booking ended before the upload.
+            await self._write(order, table_bookings.with_balance_change(order, entry.amount))
+            return replace(entry, conflict="unknown-booking")
         due = table_bookings.unpaid_price(order)
         # A payment in excess counts too, because the venue has the money until a void.
         await self._write(order, table_bookings.with_balance_payment(order, entry.id, entry.amount))
@@ -210,7 +214,7 @@ class TableBalances:
             disregarded = entry.disregarded("wrong-tender" if is_owed else "wrong-price")
             # With its booking, the entry can be found when a missing payment arrives.
             return replace(disregarded, order_id=order.id)
-        await self._write(order, table_bookings.with_repayment(order, -entry.amount))
+        await self._write(order, table_bookings.with_balance_change(order, entry.amount))
         return entry
 
     async def list_early_repayments(self, payment: Entry) -> Sequence[Entry]:
@@ -269,11 +273,7 @@ class TableBalances:
 
 
 def _is_payable(order: Order, balance: Entry) -> bool:
-    if order.event_id != balance.event_id or order.table is None:
-        return False
-    if balance.is_repayment:
-        return True
     # The party has paid an offline device, so it came. The no-show job reinstates its booking.
-    if order.table.state == "no-show" and not balance.is_online:
+    if order.table and order.table.state == "no-show" and not balance.is_online:
         return True
     return order.status == "COMPLETED" and table_bookings.holds_table(order)

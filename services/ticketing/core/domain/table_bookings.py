@@ -84,9 +84,9 @@ def with_balance_payment(order: Order, entry_id: str, amount: int) -> Order:
     return replace(order, table=booking)
 
 
-def with_repayment(order: Order, amount: int) -> Order:
-    """Return a copy of an order after the box office has paid an amount back. It is no arrival."""
-    booking = order.table and replace(order.table, balance_paid=order.table.balance_paid - amount)
+def with_balance_change(order: Order, amount: int) -> Order:
+    """Return a copy of an order with a payment that is no arrival. A repayment is negative."""
+    booking = order.table and replace(order.table, balance_paid=order.table.balance_paid + amount)
     return replace(order, table=booking)
 
 
