@@ -7,7 +7,7 @@ metadata:
 spec:
   deletionPolicy: Retain
   defaults:
-    image: eventonight:0.2.0
+    image: eventonight:0.3.0
     replicas: 2
   gateway:
     host: eventonight.example

@@ -2,6 +2,6 @@ apiVersion: v2
 name: eventonight-operator
 description: Kubernetes operator that reconciles EvenToNight resources
 type: application
-version: 0.2.0
-appVersion: 0.2.0
+version: 0.3.0
+appVersion: 0.3.0
 keywords: [eventonight, operator, rabbitmq, keycloak, mongodb]

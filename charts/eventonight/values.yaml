@@ -21,7 +21,7 @@ clusterDomain: cluster.local
 # The chart overrides all entrypoints, so any image with the program on its PATH works.
 # The probes also need perl in MongoDB's image and bash in RabbitMQ's.
 images:
-  product: eventonight:0.2.0 # services, simulators and the seed job
+  product: eventonight:0.3.0 # services, simulators and the seed job
   mongodb: mongo:8.0.23
   rabbitmq: rabbitmq:4.2.5-management # the plain image disables the statistics that the operator reads
   keycloak: quay.io/keycloak/keycloak:26.7.3
