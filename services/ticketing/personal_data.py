@@ -47,7 +47,9 @@ class UserData:
         stops at the transaction's write limit, so a large account takes several calls.
         """
         await self._return_free_tickets(user_id)
-        order_count = await self.orders.anonymize_buyer(user_id)
+        changes = await self.orders.anonymize_buyer(user_id)
+        await self.order_writer.announce(changes)
+        order_count = len(changes)
         measures = await self.restrictions.measures(TargetType.PROFILE, user_id)
         is_hidden = bool(measures & {MeasureType.HIDE, MeasureType.SUSPEND})
         for event_id in await self.events.remove_organizer(user_id, is_hidden=is_hidden):

@@ -447,12 +447,12 @@ class Orders:
     def iter_generations(self, event_id: str) -> AsyncIterator[tuple[str, int]]:
         raise NotImplementedError
 
-    async def anonymize_buyer(self, user_id: str) -> int:
+    async def anonymize_buyer(self, user_id: str) -> Sequence[tuple[Order, Order]]:
         user_orders = [row for row in self.rows.values() if row.user_id == user_id]
         for row in user_orders:
             tickets = tuple(replace(ticket, attendee_name="") for ticket in row.tickets)
             self.rows[row.id] = replace(row, user_id=DELETED_USER_ID, tickets=tickets)
-        return len(user_orders)
+        return [(row, self.rows[row.id]) for row in user_orders]
 
 
 class Ledger:

@@ -131,18 +131,14 @@ class MongoReceivedTickets:
             for ticket in holders.tickets_of(order, user_id):
                 yield order, ticket
 
-    async def anonymize_holder(self, user_id: str) -> int:
-        """Anonymize received tickets up to the write limit, and return the number of orders."""
-        query = await mongo.within_budget(self._orders, {"tickets.holderId": user_id})
+    async def anonymize_holder(self, user_id: str) -> Sequence[tuple[Order, Order]]:
+        """Anonymize received tickets up to the write limit. Return each order before and after."""
         fields = {"tickets.$[held].holderId": DELETED_USER_ID, "tickets.$[held].attendeeName": ""}
         removed = dict.fromkeys(["tickets.$[held].answers", *OUTDATED_FIELDS], "")
-        result = await self._orders.update_many(
-            query,
-            {"$set": fields, "$unset": removed, "$inc": {"version": 1}},
-            array_filters=[{"held.holderId": user_id}],
-            session=mongo.session(),
+        change = {"$set": fields, "$unset": removed, "$inc": {"version": 1}}
+        return await orders.bulk_change(
+            self._orders, {"tickets.holderId": user_id}, change, {"held.holderId": user_id}
         )
-        return result.modified_count
 
 
 class MongoTransferLog:

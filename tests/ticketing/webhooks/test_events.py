@@ -114,6 +114,31 @@ async def test_reissue_renamed_guest_and_settled_refund_emit_updates(backend: Ba
     assert (settled["orderId"], settled["ticketIds"]) == (order["id"], [])
 
 
+async def test_erasure_of_a_buyer_or_holder_updates_the_orders_of_each_organizer(
+    backend: Backend,
+) -> None:
+    sales = [await LiveSale.open(backend) for _ in range(2)]
+    buyer, friend = [await backend.register() for _ in range(2)]
+    kept, given = [(await sale.buy(buyer))[0] for sale in sales]
+    await sales[1].transfer(given["ticketIds"][0], buyer, friend)
+    for sale in sales:
+        await read_feed(backend, sale.club)
+
+    (await backend.delete_account(buyer)).raise_for_status()
+    await feed_items(backend, sales[1].club, 1)
+    (await backend.delete_account(friend)).raise_for_status()
+
+    items = await feed_items(backend, sales[0].club, 1) + await feed_items(
+        backend, sales[1].club, 2
+    )
+    assert {item["type"] for item in items} == {"order.updated"}
+    assert [(item["data"]["orderId"], item["data"]["ticketIds"]) for item in items] == [
+        (kept["id"], kept["ticketIds"]),
+        (given["id"], []),
+        (given["id"], given["ticketIds"]),
+    ]
+
+
 async def test_cancellation_of_a_hidden_event_emits_refunds(backend: Backend) -> None:
     sale = await LiveSale.open(backend, price=0)
     order_id = await free_order(sale)

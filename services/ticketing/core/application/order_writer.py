@@ -100,7 +100,7 @@ class OrderWriter:
         return after
 
     async def announce(self, changes: Sequence[tuple[Order | None, Order]]) -> None:
-        """Pass changes to the observer. Call this after a bulk write of one event's orders."""
+        """Pass changes to the observer. Call this after a bulk write of orders."""
         if self.observer is not None:
             await self.observer.record(changes)
 

@@ -368,12 +368,12 @@ class Orders(Protocol):
         """Yield the ID and the generation of each ticket of an event."""
         ...
 
-    async def anonymize_buyer(self, user_id: str) -> int:
+    async def anonymize_buyer(self, user_id: str) -> Sequence[tuple[Order, Order]]:
         """Anonymize a user's orders, and schedule the cancellation of the unpaid ones.
 
         Returns:
-            The number of orders anonymized. The transaction's write limit can leave some for the
-                next call.
+            Each order before and after the change. The transaction's write limit can leave some
+                for the next call.
         """
         ...
 
@@ -432,7 +432,7 @@ class OrderObserver(Protocol):
     """Follows every change to orders that affects their tickets. `webhooks` implements it."""
 
     async def record(self, changes: Sequence[tuple[Order | None, Order]]) -> None:
-        """Receive the old and new state of one event's orders, in the writer's transaction."""
+        """Receive the old and new state of orders, in the writer's transaction."""
         ...
 
 

@@ -496,12 +496,12 @@ class MongoOrders:
                 for ticket in row["tickets"]:
                     yield ticket["id"], ticket.get("generation", 0)
 
-    async def anonymize_buyer(self, user_id: str) -> int:
+    async def anonymize_buyer(self, user_id: str) -> Sequence[tuple[Order, Order]]:
         """Anonymize a user's orders, and schedule the cancellation of the unpaid ones.
 
         Returns:
-            The number of orders anonymized. The transaction's write limit can leave some for the
-                next call.
+            Each order before and after the change. The transaction's write limit can leave some
+                for the next call.
         """
         unpaid = {"userId": user_id, "status": "PENDING"}
         expire_hold = {"$set": {"dueAt": IMMEDIATELY}}
@@ -517,13 +517,22 @@ class MongoOrders:
             ),
             "$inc": {"version": 1},
         }
-        result = await self._rows.update_many(
-            await mongo.within_budget(self._rows, {"userId": user_id}),
-            anonymize,
-            array_filters=[{"own.holderId": None}],
-            session=mongo.session(),
-        )
-        return result.modified_count
+        return await bulk_change(self._rows, {"userId": user_id}, anonymize, {"own.holderId": None})
+
+
+async def bulk_change(
+    rows: mongo.Collection, query: Document, change: Document, ticket_filter: Document
+) -> list[tuple[Order, Order]]:
+    """Update orders up to the write limit, and return each before and after the change."""
+    session = mongo.session()
+    found = rows.find(await mongo.within_budget(rows, query), session=session)
+    before = {row["_id"]: from_document(row, Order) async for row in found}
+    if not before:
+        return []
+    by_id = {"_id": {"$in": list(before)}}
+    await rows.update_many(by_id, change, array_filters=[ticket_filter], session=session)
+    changed = rows.find(by_id, session=session)
+    return [(before[row["_id"]], from_document(row, Order)) async for row in changed]
 
 
 def ticket_count(statuses: Collection[str]) -> Document:

@@ -49,7 +49,7 @@ class TransferData:
 
     async def erase(self, user_id: str) -> Erased:
         """Remove a user from transfers and received tickets. No ticket returns to its payer."""
-        await self.received_tickets.anonymize_holder(user_id)
+        await self.order_writer.announce(await self.received_tickets.anonymize_holder(user_id))
         return Erased({"ticket transfers": await self.transfers.erase_user(user_id)})
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:

@@ -35,19 +35,19 @@ class Recorder:
         self._creator_ids: dict[str, str] = {}
 
     async def record(self, changes: Sequence[tuple[Order | None, Order]]) -> None:
-        """Store the messages for changes to the orders of one event."""
+        """Store the messages for changes to orders."""
         # The job does not run during a recovery, and can fall behind.
         if time.monotonic() - self._loaded_at > MAX_AGE_SECONDS:
             await self.refresh()
         if not changes or not self._organization_ids:
             return
-        creator_id = await self._creator_id(changes[0][1].event_id)
-        if creator_id not in self._organization_ids:
-            return
+        event_ids = {after.event_id for _, after in changes}
+        creator_ids = {event_id: await self._creator_id(event_id) for event_id in event_ids}
         now = self._clock()
         recorded = [
             message
             for before, after in changes
+            if (creator_id := creator_ids[after.event_id]) in self._organization_ids
             for message in messages.of_change(creator_id, before, after, now)
         ]
         if recorded:

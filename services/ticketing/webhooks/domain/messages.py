@@ -109,7 +109,8 @@ def _changes(before: Order | None, after: Order) -> Iterator[tuple[OrderMessageT
         yield "ticket.checked_in", checked_in
     changed = {ticket_id for ticket_id, *_ in _states(after) - _states(before)}
     updated = changed - revoked - checked_in
-    if updated or (not is_refunded and _refund_state(after) != _refund_state(before)):
+    has_refund_progressed = not is_refunded and _refund_state(after) != _refund_state(before)
+    if updated or has_refund_progressed or after.user_id != before.user_id:
         yield "order.updated", updated
 
 
