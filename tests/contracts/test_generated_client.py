@@ -8,7 +8,9 @@ from collections.abc import Iterator
 from functools import partial
 from importlib import import_module
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
+from unittest.mock import AsyncMock
 
 import pytest
 from aiohttp import test_utils
@@ -155,6 +157,12 @@ async def test_example_of_integration_guide_lists_orders_and_verifies_webhooks(
         assert (await eventually(received)).event_id == sale.event_id
         forged = {"webhook-id": "msg_1", "webhook-timestamp": "1", "webhook-signature": "v1,AA=="}
         assert (await receiver.post("/hook", data=b"{}", headers=forged)).status == 401
+
+    slow_key = await create_key(backend, club, "read-orders", requestsPerMinute=1)
+    example["asyncio"] = SimpleNamespace(sleep=AsyncMock(side_effect=TimeoutError("waiting")))
+    async with example["AuthenticatedClient"](api_url, slow_key["secret"]) as client:
+        with pytest.raises(TimeoutError, match="waiting"):
+            await example["list_orders"](client, club.id)
 
 
 @pytest.mark.long
