@@ -141,6 +141,17 @@ test("a long word causes no horizontal scrolling on a phone", async () => {
   }
 });
 
+test("the header stays on one row on a phone with many notifications", async () => {
+  await firstTab.setViewportSize({ width: 320, height: 640 });
+  const header = firstTab.getByRole("banner");
+  const bell = header.getByRole("link", { name: "Notifications" });
+  await bell.evaluate((link) => link.append("99+ 99+"));
+  const [outer, inner] = [await header.boundingBox(), await bell.boundingBox()];
+  expect(inner?.y).toBeGreaterThanOrEqual(outer?.y ?? Infinity);
+  expect(await firstTab.evaluate(horizontalOverflow)).toBe(0);
+  await firstTab.reload();
+});
+
 test("a draft preview is hidden when its owner signs out", async ({ browser }) => {
   const page = await signUp(browser, "Organization", `draft-${runId}`);
   await page.getByRole("link", { name: "Create your first event" }).click();

@@ -46,7 +46,7 @@ import SellLink from "@/users/sign-in/SellLink.vue";
       </template>
       <SellLink class="button plain sell" />
     </nav>
-    <div class="row small">
+    <div class="row small menus">
       <RouterLink v-if="userId" :to="{ name: 'notifications' }" class="button plain">
         <AppIcon name="bell" /><span class="unseen">{{ t("nav.notifications") }}</span>
         <UnreadBadge of="notifications" />
@@ -75,6 +75,7 @@ header {
   display: flex;
   align-items: center;
   gap: 0.5rem;
+  min-inline-size: 0;
   min-block-size: 2.75rem;
   color: var(--ink);
   font: 700 var(--step-1) / 1 var(--display);
@@ -90,6 +91,11 @@ header {
   margin: -0.25rem;
   text-overflow: ellipsis;
   white-space: nowrap;
+}
+
+.name :is(img, svg),
+.menus {
+  flex: none;
 }
 
 .name path {

@@ -32,12 +32,19 @@ usePolling(deliveriesKey(webhook));
 
 const result = ref("");
 const { mutate: queue } = useMutation({
-  mutation: (send: () => Promise<unknown>) => send(),
+  mutation: (send: (webhook: Webhook) => Promise<unknown>) => send(webhook),
   onMutate: () => void (result.value = ""),
-  onSuccess: () => (result.value = t("webhooks.queued")),
+  onSuccess: (_, send) => (result.value = queuedText(send === sendTest)),
   onError: (error) => (result.value = errorText(error)),
   onSettled: () => list.refetch(),
 });
+
+/** Returns that the result follows, or why the endpoint's deliveries wait. */
+function queuedText(isTest: boolean): string {
+  const { status } = webhook;
+  const isSent = status === "active" || (isTest && ["paused", "failing"].includes(status));
+  return t(isSent ? "webhooks.queued" : `webhooks.status.${status}`);
+}
 
 function outcome({ statusCode, error }: Delivery["attempts"][number]): string {
   return error ? t(`webhooks.error.${error}`) : `HTTP ${statusCode}`;
@@ -47,7 +54,7 @@ function outcome({ statusCode, error }: Delivery["attempts"][number]): string {
 <template>
   <div class="stack small">
     <div class="row small">
-      <button type="button" class="button" @click="queue(() => sendTest(webhook))">
+      <button type="button" class="button" @click="queue(sendTest)">
         {{ t("webhooks.test") }}
       </button>
       <ChoiceLabel>
@@ -57,7 +64,7 @@ function outcome({ statusCode, error }: Delivery["attempts"][number]): string {
         v-if="onlyFailed && deliveries.length"
         type="button"
         class="button"
-        @click="queue(() => replayFailed(webhook))"
+        @click="queue(replayFailed)"
       >
         {{ t("webhooks.replayFailed") }}
       </button>
