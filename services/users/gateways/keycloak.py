@@ -77,8 +77,8 @@ FIELD_ERROR_MESSAGES = {"email": "expected an address like name@example.com"}
 POLICY_ERROR_PREFIX = "invalidPassword"
 # Keycloak's error for a correct password on an account with a pending required action.
 REQUIRED_ACTION = "Account is not fully set up"
-# The roles that this service needs to create accounts and assign their roles.
-MANAGEMENT_ROLES = frozenset({"manage-users", "view-realm"})
+# The roles that this service needs to create accounts, assign their roles and read the event log.
+MANAGEMENT_ROLES = frozenset({"manage-users", "view-realm", "view-events"})
 
 
 class Keycloak:
