@@ -181,7 +181,7 @@ class Backend(Client):
             if restrictions := service.app.state.get("restrictions"):
                 await restrictions.refresh()
 
-    async def drain(self) -> None:
+    async def drain(self, seconds: float = 20.0) -> None:
         """Wait until every message in the services' outboxes has been handled."""
 
         async def is_drained() -> bool:
@@ -189,7 +189,7 @@ class Backend(Client):
             outboxes = [database[outbox.COLLECTION] for database in self.databases.values()] * 2
             return not any([await rows.find_one({"pending": True}) for rows in outboxes])
 
-        await eventually(is_drained, every=0.02)
+        await eventually(is_drained, seconds=seconds, every=0.02)
 
     @asynccontextmanager
     async def count_commands(self) -> AsyncIterator[Commands]:

@@ -111,6 +111,8 @@ async def test_paid_rush_at_the_rate_limit_sells_every_ticket_without_a_server_e
         return await backend.databases["ticketing"]["orders"].find_one(pending) is None
 
     await eventually(are_all_confirmed, seconds=120)
+    # Otherwise, the next test would have to wait for these messages.
+    await backend.drain(seconds=300)
     report = await statement(backend.servers.environment("ticketing")["MONGO_URL"], event_id)
     sys.stdout.write(
         f"{buyer_count} buyers, {report.types[0].sold} sold in {time.monotonic() - started:.0f} s, "
