@@ -83,6 +83,8 @@ async def test_operator_provisions_everything_then_stops_writing(
         response.raise_for_status()
     counted = await eventually(lambda: changes_settled(installation), seconds=40)
     before = len(list(installation.api.writes()))
+    # The status can still change between Ready and the first quiet pass.
+    resource = await installation.resource()
     written = await operator.metric(WRITES)
     passes = await operator.metric(PASSES)
     await asyncio.sleep(seconds)
