@@ -108,6 +108,7 @@ class HttpMemberships:
         self._client = client
         self._clock = clock
         self._slots = asyncio.Semaphore(MAX_CONCURRENT_REQUESTS)
+        # Maps a lookup's URL to its result and its start time.
         self._cache: OrderedDict[str, tuple[Grant, float]] = OrderedDict()
         for outcome in ("member", "not-a-member", "failed"):
             LOOKUPS.labels(outcome)

@@ -85,7 +85,10 @@ def with_balance_payment(order: Order, entry_id: str, amount: int) -> Order:
 
 
 def with_balance_change(order: Order, amount: int) -> Order:
-    """Return a copy of an order with a payment that is no arrival. A repayment is negative."""
+    """Return a copy of an order with an amount added to its paid balance.
+
+    Unlike `with_balance_payment`, this does not mark the party as arrived. A repayment is negative.
+    """
     booking = order.table and replace(order.table, balance_paid=order.table.balance_paid + amount)
     return replace(order, table=booking)
 
