@@ -119,6 +119,19 @@ async def test_price_and_sold_out_follow_ticket_sales(backend: Backend) -> None:
     await wait_for(backend, event_id, priceFrom=upcoming, soldOut=None)
 
 
+async def test_free_ticket_beside_paid_one_is_marked_as_varying(backend: Backend) -> None:
+    organizer = await backend.register("organization")
+    event_id = await backend.create_event(organizer)
+    await backend.sell(organizer, event_id, type="Before midnight", price=0, currency="EUR")
+    free = {"amount": 0, "currency": "EUR"}
+    await wait_for(backend, event_id, priceFrom=free)
+    type_id = await backend.sell(organizer, event_id, price=12.5, currency="EUR", quantity=1)
+    await wait_for(backend, event_id, priceFrom={**free, "varies": True})
+    await backend.buy(await backend.register(), type_id)
+    await backend.dependency("ticketing", "types").reprice_next()
+    await wait_for(backend, event_id, priceFrom=free)
+
+
 async def test_feed_with_city_has_only_events_of_that_city(backend: Backend) -> None:
     organizer = await backend.register("organization")
     member = await backend.register()

@@ -283,6 +283,14 @@ async def test_event_without_tickets_on_sale_shows_no_starting_price(
     assert "From €" not in text
 
 
+@pytest.mark.parametrize(("varies", "expected"), [(False, "Free"), (True, "From €0")])
+async def test_event_is_called_free_only_without_paid_tickets(
+    site: httpx.AsyncClient, event: dict[str, Any], *, varies: bool, expected: str
+) -> None:
+    event["priceFrom"] = {"amount": 0, "currency": "EUR", "varies": varies}
+    assert f" · {expected} · " in (await site.get("/en/events/full-moon")).text
+
+
 async def test_stopped_sale_lists_no_ticket_types(
     site: httpx.AsyncClient, services: Services
 ) -> None:

@@ -31,6 +31,12 @@ def cheapest(offers: Sequence[Offer]) -> Offer | None:
     return min(on_sale or upcoming, key=lambda offer: offer.amount, default=None)
 
 
+def has_higher_price(offers: Sequence[Offer], amount: float) -> bool:
+    """Return whether an offer that costs more than `amount` is on sale or will go on sale."""
+    buyable = {Availability.ON_SALE, Availability.UPCOMING}
+    return any(offer.amount > amount and offer.availability in buyable for offer in offers)
+
+
 def is_sold_out(offers: Sequence[Offer]) -> bool:
     """Return whether every ticket type whose sale has not ended is sold out.
 

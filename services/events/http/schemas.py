@@ -173,6 +173,10 @@ class PriceView(View, frozen=True, kw_only=True):
     upcoming: Annotated[bool | None, about("True until the ticket goes on sale, then absent.")] = (
         None
     )
+    varies: Annotated[
+        bool | None,
+        about("True if a more expensive ticket is on sale or will go on sale, else absent."),
+    ] = None
 
 
 class EventView(View, frozen=True, kw_only=True):
@@ -493,8 +497,12 @@ def _price_from(event: Event) -> PriceView | None:
     offer = offers.cheapest(event.offers)
     if offer is None or event.status in {Status.CANCELLED, Status.COMPLETED}:
         return None
-    is_upcoming = offer.availability is offers.Availability.UPCOMING
-    return PriceView(amount=offer.amount, currency=offer.currency, upcoming=is_upcoming or None)
+    return PriceView(
+        amount=offer.amount,
+        currency=offer.currency,
+        upcoming=offer.availability is offers.Availability.UPCOMING or None,
+        varies=offers.has_higher_price(event.offers, offer.amount) or None,
+    )
 
 
 def _poster_url(event: Event, media: str) -> str:

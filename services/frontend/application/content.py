@@ -104,9 +104,7 @@ class Wording:
         return f"{hours} \N{EN DASH} {end_day}{end:%H:%M}"
 
     def money(self, amount: float, currency: str) -> str:
-        """Return a price without zero cents, such as ``€15``, or ``Free``."""
-        if not amount:
-            return self.text("event.free")
+        """Return an amount without zero cents, such as ``€15``."""
         locale = Locale.parse(date_locale(self.language))
         pattern = locale.currency_formats["standard"].pattern
         if amount == int(amount):
@@ -119,7 +117,7 @@ class Wording:
             return ""
         if event.sold_out:
             return self.text("ticketing.soldOut")
-        if (price := event.price_from) and price.amount:
+        if (price := event.price_from) and (price.amount or price.varies):
             return self.text("card.priceFrom", price=self.money(price.amount, price.currency))
         return self.text("event.free") if price or event.is_free else ""
 

@@ -43,11 +43,17 @@ class Act(msgspec.Struct, frozen=True, rename="camel"):
 
 
 class Price(msgspec.Struct, frozen=True):
-    """A ticket price in major units. `upcoming` is true until the ticket goes on sale."""
+    """An event's lowest ticket price in major units.
+
+    Attributes:
+        upcoming: true until the ticket goes on sale.
+        varies: true if a more expensive ticket is on sale or will go on sale.
+    """
 
     amount: float
     currency: str
     upcoming: bool = False
+    varies: bool = False
 
 
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):

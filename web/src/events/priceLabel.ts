@@ -9,6 +9,6 @@ export function priceLabel(event: Event): string {
   if (event.soldOut) return t("ticketing.soldOut");
   const { priceFrom } = event;
   if (!priceFrom) return event.isFree ? t("event.free") : "";
-  if (priceFrom.amount === 0) return t("event.free");
+  if (priceFrom.amount === 0 && !priceFrom.varies) return t("event.free");
   return t("card.priceFrom", { price: formatMoney(priceFrom.amount, priceFrom.currency) });
 }

@@ -2,6 +2,7 @@
 /** The link to the checkout. On phones it sticks to the bottom of the screen. */
 import { computed } from "vue";
 import { t } from "@/kit/language";
+import { formatMoney } from "@/kit/money";
 import { usePromotion } from "@/ticketing/buying/promotion";
 import StickyBar from "@/ticketing/buying/StickyBar.vue";
 import { nextPrice, priceLabel } from "@/ticketing/offers";
@@ -18,8 +19,10 @@ const cheapest = computed(() =>
   types.reduce((lowest, type) => (nextPrice(type) < nextPrice(lowest) ? type : lowest)),
 );
 const fromPrice = computed(() =>
-  types.length > 1 && cheapest.value.price
-    ? t("ticketing.from", { price: priceLabel(cheapest.value) })
+  types.length > 1 && types.some(({ price }) => price)
+    ? t("ticketing.from", {
+        price: formatMoney(nextPrice(cheapest.value), cheapest.value.currency),
+      })
     : priceLabel(cheapest.value),
 );
 // The total depends on fees, phases and codes, so only the checkout shows it.
