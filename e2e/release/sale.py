@@ -140,12 +140,17 @@ class Sale:
         # After an outage, the provider can wait another minute before it repeats the webhook.
         wait_until(is_completed, seconds=300)
 
-    def _send(self, method: str, path: str, expected: int, **content: Any) -> httpx.Response | None:
+    def _send(
+        self, method: str, path: str, expected: int, *, headers: dict[str, str], **content: Any
+    ) -> httpx.Response | None:
         """Send a request. Record a failure and return None on an unexpected result."""
+        # A stopping gateway may close an idle connection just as it is reused (RFC 9112, 9.5).
+        # Browsers then repeat the request. This client repeats nothing, so it reuses no connection.
+        headers = headers | {"Connection": "close"}
         request = f"{time.strftime('%T')} {method} {path}"
         started = time.monotonic()
         try:
-            response = self._main_host.request(method, path, **content)
+            response = self._main_host.request(method, path, headers=headers, **content)
         except httpx.HTTPError as error:
             self.failures.append(f"{request} {error!r}")
             return None

@@ -201,7 +201,7 @@ binaryData:
 {{ include "etn.secretEnv" (list . "KC_BOOTSTRAP_ADMIN_USERNAME" "keycloakAdmin" "username") }}
 {{ include "etn.secretEnv" (list . "KC_BOOTSTRAP_ADMIN_PASSWORD" "keycloakAdmin" "password") }}
 # After SIGTERM, keep serving until the pod has left the Service and its connections have closed.
-- {name: KC_SHUTDOWN_DELAY, value: 10s}
+- {name: KC_SHUTDOWN_DELAY, value: 25s}
 - {name: APPLICATION_URL, value: "{{ .Values.scheme }}://{{ .Values.host }}/"}
 - {name: JAVA_OPTS_KC_HEAP, value: {{ .Values.keycloak.heap | quote }}}
 - {name: JAVA_OPTS_GC, value: -XX:+UseSerialGC}

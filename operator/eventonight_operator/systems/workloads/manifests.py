@@ -37,8 +37,9 @@ CLIENT_SECRETS = "/var/run/eventonight/client-secrets"
 LEGAL_DIRECTORY = "/var/run/eventonight/legal"
 USER = 10_001
 # A terminating pod keeps serving for this long, closing each connection after its response. This
-# covers the Endpoints update and the gateway's five-second idle timeout.
-LINGER_SECONDS = 10
+# covers the gateway's five-second idle timeout and the update of kube-proxy, which has needed more
+# than 10 s on a node that was busy with a rollout.
+LINGER_SECONDS = 25
 DRAIN_SECONDS = 15
 GRACE_SECONDS = LINGER_SECONDS + DRAIN_SECONDS + 10
 # The drivers have no DNS timeout. With the default ndots of 5, every search domain is tried first,
