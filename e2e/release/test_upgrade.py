@@ -2,6 +2,7 @@
 
 import base64
 import json
+import re
 import sys
 import time
 from collections.abc import Iterator
@@ -13,7 +14,14 @@ from e2e.cluster import Cluster, run, wait_until
 from e2e.installation import OPERATOR, Installation
 from e2e.measurements import Measurements
 from e2e.release.registry import PUBLIC_KEY, ROOT, TRUSTED_KEY
-from e2e.release.releases import CURRENT, PREVIOUS, Release, pod_images, wait_for_services
+from e2e.release.releases import (
+    CURRENT,
+    PREVIOUS,
+    ROLLOUT_SECONDS,
+    Release,
+    pod_images,
+    wait_for_services,
+)
 from e2e.release.sale import Sale
 
 pytestmark = [pytest.mark.e2e, pytest.mark.release]
@@ -79,6 +87,15 @@ def stable_servers(cluster: Cluster) -> Iterator[None]:
         cluster.kubectl("rollout", "status", f"statefulset/{name}", seconds=300)
 
 
+def prepare_upgrade(cluster: Cluster) -> None:
+    """Run the commands that docs/upgrade.md gives for an upgrade from the previous release."""
+    guide = (ROOT / "docs/upgrade.md").read_text()
+    section = guide.partition(f"### From release {PREVIOUS.manifest()['version']}\n")[2]
+    for script in re.findall(r"(?s)```console\n(.*?)```", section.partition("\n#")[0]):
+        run(["bash", "-euc", script], seconds=ROLLOUT_SECONDS)
+    cluster.wait_for_terminations()
+
+
 def switch_to(release: Release, etn: Installation) -> None:
     """Change both charts in the order of docs/upgrade.md: the operator is never the older one."""
     if release is CURRENT:
@@ -103,6 +120,8 @@ def test_upgrade_and_rollback_during_sale_fail_no_request_and_lose_no_data(
     switch_to(PREVIOUS, etn)
     with sale.running("upgrade, rollback, upgrade", measurements):
         for release in (CURRENT, PREVIOUS, CURRENT):
+            if release is CURRENT:
+                prepare_upgrade(etn.cluster)
             started = time.monotonic()
             switch_to(release, etn)
             measurements.record(f"both charts to {release.name}", time.monotonic() - started, 180)
