@@ -2,6 +2,7 @@
 
 import html
 import io
+import json
 import zipfile
 from urllib.parse import urlsplit
 
@@ -82,8 +83,9 @@ async def test_changed_branding_replaces_the_name_everywhere(
 ) -> None:
     organizer = await public.register("organization")
     event_id = await publish_event(public, organizer, "Notte", picture())
+    event = json.loads(await read(public, f"/api/events/{event_id}"))
     # The page is requested before the change, so that a stale cache would be noticed.
-    event_page = f"/it/events/{event_id}"
+    event_page = f"/it/events/{event['slug']}"
     assert OLD_NAME in await read(public, event_page)
 
     async with Faults(etn, public) as faults:
