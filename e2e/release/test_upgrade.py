@@ -2,7 +2,6 @@
 
 import base64
 import json
-import re
 import sys
 import time
 from collections.abc import Iterator
@@ -10,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from e2e.backup_guide import code_block
 from e2e.cluster import Cluster, run, wait_until
 from e2e.installation import OPERATOR, Installation
 from e2e.measurements import Measurements
@@ -88,12 +88,11 @@ def stable_servers(cluster: Cluster) -> Iterator[None]:
 
 
 def prepare_upgrade(cluster: Cluster) -> None:
-    """Run the commands that docs/upgrade.md gives for an upgrade from the previous release."""
-    guide = (ROOT / "docs/upgrade.md").read_text()
-    section = guide.partition(f"### From release {PREVIOUS.manifest()['version']}\n")[2]
-    for script in re.findall(r"(?s)```console\n(.*?)```", section.partition("\n#")[0]):
+    """Replace the gateway pods of release 0.2.0, with the commands of the upgrade guide."""
+    if PREVIOUS.manifest()["version"] == "0.2.0":
+        script = code_block("From release 0.2.0", "console", "upgrade.md")
         run(["bash", "-euc", script], seconds=ROLLOUT_SECONDS)
-    cluster.wait_for_terminations()
+        cluster.wait_for_terminations()
 
 
 def switch_to(release: Release, etn: Installation) -> None:
