@@ -206,7 +206,7 @@ TESTS_OF_events := tests/search
 TEST_PATHS = $(or $(tests),$(if $(service),tests/$(service) $(TESTS_OF_$(service))))
 VITEST_PATH = $(wildcard web/tests/$(service))
 # $(call pytest,STAGE,MARKERS) runs the tests with these markers and writes the stage's report.
-pytest = $(PYTEST) -m "($(2))$(if $(long),, and not long)" $(TEST_PATHS) \
+pytest = $(PYTEST) -m "($(2))$(if $(long),, and not long)$(if $(short), and not extended)" $(TEST_PATHS) \
 	$(if $(long),-o faulthandler_timeout=3600) --junit-xml=$(REPORTS)/$(1).xml
 with_smoke = $(1)$(if $(smoke), and smoke)
 
@@ -233,22 +233,21 @@ simulate: test-tools ## run the ticketing simulation, and print its number of st
 	@SIMULATION_STEPS=$(steps) $(if $(seed),TEST_SEED=$(seed)) $(PYTEST) -m long -o faulthandler_timeout=0 \
 		tests/ticketing/test_money_simulation.py::test_long_simulation_breaks_no_rule
 
-test-storage: test-tools ## run the tests of repositories and use cases on MongoDB
+test-storage: test-tools ## run the tests of repositories and use cases on MongoDB [short=1]
 	@$(call pytest,storage,$(STORAGE))
 
-test-integration: test-tools ## run every service in process, the broker tests and the journeys
+test-integration: test-tools ## run every service in process, the broker tests and the journeys [short=1]
 	@$(call pytest,integration,$(INTEGRATION))
 
-test: test-tools ## run lint and the unit, storage and integration tests; use this before every commit
+test: test-tools ## run lint and the unit, storage and integration tests before a commit [long=1: also the long and extended ones]
 	@echo "Running test-integration, lint, test-storage and test-unit, two at a time. Each prints its output when it ends."
 	@$(MAKE) --no-print-directory --jobs=2 --output-sync=target --assume-old=test-tools \
-		test-integration lint test-storage test-unit
+		test-integration lint test-storage test-unit short=$(if $(long),,1)
 	@scripts/test-summary $(REPORTS) vitest unit storage integration
 
-test-system: report := system
-test-system: test-tools ## test permissions, contract, privacy, Keycloak, sockets, operator and attacks on the full stack [long=1]
+test-system: test-tools ## test permissions, contract, privacy, Keycloak, sockets, operator and attacks on the full stack [short=1] [long=1]
 	@$(BIN)/python -m local prometheus
-	@$(call pytest,$(report),$(SYSTEM))
+	@$(call pytest,system,$(SYSTEM))
 
 test-hostile: test-tools ## run only the attacks of test-system [long=1]
 	@$(call pytest,hostile,hostile)
@@ -294,7 +293,7 @@ test-full: ## run every test, which takes hours [suites="test-faults test-browse
 
 test-ids: venv web ## list the tests that .ci/run selects
 	@set -o pipefail; $(PYTEST) --collect-only --quiet tests e2e \
-		-m "(unit or $(STORAGE) or $(INTEGRATION) or $(SYSTEM) or charts or smoke) and not long" | grep :: | sort
+		-m "(unit or $(STORAGE) or $(INTEGRATION) or $(SYSTEM) or charts or smoke) and not (long or extended)" | grep :: | sort
 	@set -o pipefail; cd web && npx vitest list | sort
 	@cd web && npm run --silent e2e -- --list --reporter=list --grep @smoke
 

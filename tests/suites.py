@@ -6,7 +6,7 @@ Make targets select tests by these markers only (see CONTRIBUTING.md and ADR 51)
 import functools
 import os
 import subprocess
-from collections.abc import Generator
+from collections.abc import Generator, Iterable
 from pathlib import Path
 from typing import TypeVar
 
@@ -39,6 +39,8 @@ SUITE_BY_FIXTURE = {
 }
 # Tests that use one of these fixtures get the marker `in_process`.
 IN_PROCESS_FIXTURES = {"backend", "events_api"}
+# Tests with one of these markers never get the marker `extended`.
+ALWAYS_RUN = {"unit", "journey", "smoke"}
 
 
 @functools.cache
@@ -52,6 +54,25 @@ def seed() -> int:
         return 0
     commit = subprocess.check_output(["git", "rev-parse", "HEAD"], cwd=ROOT, text=True, timeout=30)
     return int(commit[:7], 16)
+
+
+@functools.cache
+def extended_paths() -> frozenset[Path]:
+    """Return the files and folders that `extended.txt` lists.
+
+    Raises:
+        pytest.UsageError: one of them does not exist.
+    """
+    lines = (ROOT / "tests/extended.txt").read_text().splitlines()
+    paths = frozenset(ROOT / "tests" / line for line in lines if line and not line.startswith("#"))
+    if missing := sorted(str(path) for path in paths if not path.exists()):
+        raise pytest.UsageError(f"tests/extended.txt: expected existing paths, got {missing}")
+    return paths
+
+
+def is_extended(path: Path, markers: Iterable[str]) -> bool:
+    """Return whether `make test` and CI leave out a test with this file and these markers."""
+    return ALWAYS_RUN.isdisjoint(markers) and not extended_paths().isdisjoint((path, *path.parents))
 
 
 def suite_of(item: pytest.Function) -> str:
@@ -72,6 +93,7 @@ def pytest_configure(config: pytest.Config) -> None:
     for name, description in SUITES.items():
         config.addinivalue_line("markers", f"{name}: {description}")
     config.addinivalue_line("markers", "in_process: runs services in the test process")
+    config.addinivalue_line("markers", "extended: listed in extended.txt; short=1 leaves it out")
     config.option.randomly_seed = seed()
     config.option.hypothesis_seed = str(seed())
 
@@ -81,6 +103,8 @@ def pytest_itemcollected(item: pytest.Function) -> None:
     item.add_marker(suite_of(item))
     if IN_PROCESS_FIXTURES.intersection(item.fixturenames):
         item.add_marker("in_process")
+    if is_extended(item.path, (marker.name for marker in item.iter_markers())):
+        item.add_marker("extended")
 
 
 @pytest.hookimpl(trylast=True)

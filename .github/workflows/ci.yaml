@@ -12,3 +12,15 @@ jobs:
     - uses: actions/checkout@v4
     - uses: ./.github/actions/setup
     - run: .ci/run
+  suites:
+    # .ci/run leaves out the extended tests of these suites.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: [test-storage, test-integration, test-system]
+    steps:
+    - uses: actions/checkout@v4
+    - uses: ./.github/actions/setup
+    - run: make ${{ matrix.suite }}

@@ -17,8 +17,21 @@ jobs:
       run: test "v$(scripts/release check)" = "$GITHUB_REF_NAME"
     - uses: ./.github/actions/setup
     - run: .ci/run
+  suites:
+    # .ci/run leaves out the extended tests of these suites.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: [test-storage, test-integration, test-system]
+    steps:
+    - uses: actions/checkout@v4
+      with: {persist-credentials: false}
+    - uses: ./.github/actions/setup
+    - run: make ${{ matrix.suite }}
   publish:
-    needs: test
+    needs: [test, suites]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     environment: release

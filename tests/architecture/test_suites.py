@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+import suites
+
 ROOT = Path(__file__).parents[2]
 
 
@@ -29,6 +31,22 @@ def test_run_passes_only_without_skips(tmp_path: Path, source: str, *, passes: b
 def test_run_that_exits_early_with_code_zero_fails(tmp_path: Path) -> None:
     result = run_pytest(tmp_path, "def test_other(): pytest.exit('done', returncode=0)")
     assert result.returncode != 0
+
+
+@pytest.mark.parametrize(
+    ("file", "markers", "is_left_out"),
+    [
+        ("hostile/test_bodies.py", {"hostile"}, True),
+        ("seed/test_sales.py", {"service"}, True),
+        ("seed/test_sales.py", {"service", "smoke"}, False),
+        ("seed/test_sales.py", {"unit"}, False),
+        ("privacy/test_deletion.py", {"journey"}, False),
+        ("seeds/test_new.py", {"service"}, False),
+    ],
+    ids=["listed file", "listed folder", "smoke", "unit", "journey", "not listed"],
+)
+def test_only_listed_tests_are_extended(file: str, markers: set[str], *, is_left_out: bool) -> None:
+    assert suites.is_extended(ROOT / "tests" / file, markers) is is_left_out
 
 
 def run_pytest(tmp_path: Path, source: str) -> subprocess.CompletedProcess[str]:

@@ -249,6 +249,7 @@ async def test_records_without_an_author_are_offered_when_any_member_is_removed(
     assert await team.leftovers(memberId=team.manager.id) == {}
 
 
+@pytest.mark.smoke
 async def test_decision_cannot_reach_the_records_of_another_organization(team: Team) -> None:
     await team.invite_accomplice()
     await team.add("promoters", name="Owl", ref="owl")

@@ -42,6 +42,7 @@ async def is_verified(backend: Backend, user_id: str) -> bool:
     return bool((await backend.dependency("users", "contacts").get(user_id)).is_verified)
 
 
+@pytest.mark.smoke
 async def test_invitation_is_accepted_once_and_verifies_only_the_invitee(
     backend: Backend, club: Person
 ) -> None:

@@ -10,7 +10,7 @@ from cluster.apiserver import ApiServer
 from cluster.resource_samples import DOCUMENT, INVALID_EDITS, ROOT, VALID_EDITS, changed
 from eventonight_operator.spec import rules
 
-pytestmark = [pytest.mark.apiserver, pytest.mark.smoke]
+pytestmark = pytest.mark.apiserver
 PATH = "/apis/eventonight.io/v1alpha1/namespaces/default/eventonights"
 
 
@@ -65,6 +65,7 @@ OFFENDING_ITEMS = [
 ]
 
 
+@pytest.mark.smoke
 @pytest.mark.parametrize(
     ("path", "value", "item"), OFFENDING_ITEMS, ids=[case[2] for case in OFFENDING_ITEMS]
 )
@@ -78,11 +79,13 @@ def test_validation_error_names_offending_item(
     assert item in response.json()["message"]
 
 
+@pytest.mark.smoke
 def test_local_manifest_is_accepted(stored: dict[str, Any]) -> None:
     assert stored["spec"]["deletionPolicy"] == "Delete"
     assert stored["spec"]["reconciliation"]["driftPolicy"] == "Enforce"
 
 
+@pytest.mark.smoke
 def test_ha_manifest_is_accepted(api: ApiServer) -> None:
     document = yaml.safe_load((ROOT / "manifests/ha.yaml").read_text())
     response = api.http.post(f"{PATH}?fieldValidation=Strict", json=document)
@@ -101,6 +104,7 @@ IMMUTABLE_EDITS = [
 ]
 
 
+@pytest.mark.smoke
 @pytest.mark.parametrize(
     ("path", "value", "message"), IMMUTABLE_EDITS, ids=[case[2] for case in IMMUTABLE_EDITS]
 )
@@ -117,6 +121,7 @@ def test_changing_immutable_field_is_rejected(
     assert message in messages(response.json())
 
 
+@pytest.mark.smoke
 def test_every_validation_rule_has_a_rejection_case() -> None:
     broken = {m for *_, m in IMMUTABLE_EDITS}
     for path, value, _ in INVALID_EDITS:
@@ -126,6 +131,7 @@ def test_every_validation_rule_has_a_rejection_case() -> None:
     assert {rule.message for rule in rules.RULES} == broken
 
 
+@pytest.mark.smoke
 def test_scale_is_a_subresource(api: ApiServer, stored: dict[str, Any]) -> None:
     assert stored["spec"]["defaults"]["replicas"] == 2
     body = {"spec": {"replicas": 4}}

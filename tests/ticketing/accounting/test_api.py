@@ -261,6 +261,7 @@ async def test_sale_return_and_payout_give_a_statement_that_adds_up(shop: Shop) 
     assert (balance["paid"], balance["due"], balance["accruing"]) == (51, 0, 0)
 
 
+@pytest.mark.smoke
 async def test_amount_is_refunded_once_per_idempotency_key(shop: Shop) -> None:
     order = await shop.buy(await shop.sell(), 1)
     route = f"POST /orders/{order['id']}/refund"

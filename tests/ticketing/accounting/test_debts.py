@@ -163,6 +163,7 @@ async def test_reversal_takes_what_is_left_and_the_limit_applies_to_the_rest(
     await audit(platform)
 
 
+@pytest.mark.smoke
 @pytest.mark.parametrize("loss", ["request", "response"])
 async def test_lost_reversal_is_made_once(platform: Platform, loss: money_harness.Loss) -> None:
     orders = await paid_out(platform, 600, 900, is_withdrawn=False)
@@ -173,6 +174,7 @@ async def test_lost_reversal_is_made_once(platform: Platform, loss: money_harnes
     await audit(platform)
 
 
+@pytest.mark.smoke
 async def test_concurrent_workers_reverse_a_debt_once(platform: Platform) -> None:
     orders = await paid_out(platform, 600, 900, is_withdrawn=False)
     await platform.pod.refunds.refund(as_user(CLUB), orders[0].id, None)
@@ -276,6 +278,7 @@ async def test_refund_during_a_payout_waits_for_its_outcome(platform: Platform) 
     assert (reversed_amounts(platform), refunded(platform, order)) == ([90_000], 90_000)
 
 
+@pytest.mark.smoke
 async def test_held_refund_is_sent_once_a_later_payout_covers_it(platform: Platform) -> None:
     [order] = await paid_out(platform, 900)
     await platform.refund(order)

@@ -91,6 +91,7 @@ async def test_outage_leaves_the_timestamp_and_the_next_run_catches_up(platform:
     assert await platform.metric("reconciliation_timestamp_seconds") == platform.clock().timestamp()
 
 
+@pytest.mark.smoke
 @pytest.mark.usefixtures("order")
 async def test_crash_at_any_transaction_of_a_run_books_nothing_twice(platform: Platform) -> None:
     await platform.wait(days=5)

@@ -2,12 +2,15 @@
 
 import asyncio
 
+import pytest
+
 from in_process.backend import Backend
 from ticketing.add_ons.bar import Bar, upload
 from ticketing.door.harness import MINUTE, now
 from ticketing.moderation import error_of
 
 
+@pytest.mark.smoke
 async def test_each_unit_is_redeemed_once_and_checks_no_one_in(backend: Backend) -> None:
     bar = await Bar.open(backend)
     ticket = await bar.held_ticket(2)

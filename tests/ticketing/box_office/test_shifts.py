@@ -6,6 +6,8 @@ from datetime import timedelta
 from typing import Any
 from unittest.mock import AsyncMock
 
+import pytest
+
 from in_process.backend import Backend
 from services.kit.runtime.clock import utc_now
 from services.ticketing.accounting.storage.reconciliation import MongoMatches
@@ -187,6 +189,7 @@ def balance(till: Till, order_id: str, amount: int = BALANCE) -> dict[str, Any]:
     return till.entry("balance", orderId=order_id, amount=amount, tender="cash")
 
 
+@pytest.mark.smoke
 async def test_table_balance_is_paid_once_and_is_due_again_after_its_void(night: Night) -> None:
     order_id = await book_table(night)
     first = await night.till()

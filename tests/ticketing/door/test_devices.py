@@ -26,6 +26,7 @@ async def door(backend: Backend) -> Door:
     return await Door.open(backend)
 
 
+@pytest.mark.smoke
 async def test_pairing_code_works_once_and_no_secret_is_stored(door: Door) -> None:
     code = await door.pairing_code()
 
@@ -48,6 +49,7 @@ async def test_expired_or_revoked_pairing_code_is_rejected(door: Door) -> None:
     assert [(await door.pair(code)).status_code for code in codes] == [403, 403]
 
 
+@pytest.mark.smoke
 async def test_revoked_device_cannot_read_or_invalidate_tickets(door: Door) -> None:
     stolen = await door.phone("lead")
     ticket = await door.ticket()
@@ -113,6 +115,7 @@ async def test_device_without_requests_is_listed_as_silent(door: Door) -> None:
     assert (device["isSilent"], device["unsentScans"]) == (False, 7)
 
 
+@pytest.mark.smoke
 async def test_scanner_cannot_read_sales_names_or_another_event(door: Door) -> None:
     other = await Door.open(door.backend, title="Another party")
     foreign = await other.ticket()

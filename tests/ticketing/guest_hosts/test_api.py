@@ -34,6 +34,7 @@ async def hosts(night: Night) -> dict[str, tuple[int, int | None]]:
     return {host["name"]: (host["people"], host.get("allowance")) for host in items}
 
 
+@pytest.mark.smoke
 async def test_concurrent_additions_stay_within_the_allowance(night: Night) -> None:
     responses = await asyncio.gather(*(add(night, host="dj mia") for _ in range(5)))
     assert sorted(response.status_code for response in responses) == [201, 201, 201, 409, 409]

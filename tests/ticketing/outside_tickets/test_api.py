@@ -72,6 +72,7 @@ async def test_windows_file_takes_places_without_money_and_names_are_searchable(
     assert [entry["action"] for entry in entries].count("event.import-tickets") == 1
 
 
+@pytest.mark.smoke
 async def test_same_code_is_valid_once_at_each_event(night: Night) -> None:
     other = await night.next_night()
     # The second code has the form of a short code.
@@ -174,6 +175,7 @@ async def test_rows_beyond_the_capacity_of_the_event_import_nothing_unless_skipp
     assert (result["added"], errors(result)) == (3, {5: "sold-out"})
 
 
+@pytest.mark.smoke
 async def test_concurrent_imports_and_sales_never_exceed_the_stock(night: Night) -> None:
     text = "TK-1\nTK-2\nTK-3\nTK-4"
     *results, first, second = await asyncio.gather(

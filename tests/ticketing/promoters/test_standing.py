@@ -192,6 +192,7 @@ async def test_invalid_commission_or_series_is_rejected(backend: Backend) -> Non
     assert (await sale.send("POST", path, name="A", ref="a")).status_code == 404
 
 
+@pytest.mark.smoke
 async def test_standing_items_are_closed_to_limited_members_and_other_organizations(
     backend: Backend,
 ) -> None:

@@ -164,6 +164,7 @@ async def test_paid_tickets_are_not_added_without_a_payout_account(
     assert await types_of(night) == {}
 
 
+@pytest.mark.smoke
 async def test_setup_is_neither_applied_to_nor_taken_from_another_organizer(
     backend: Backend,
 ) -> None:

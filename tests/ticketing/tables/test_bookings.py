@@ -49,6 +49,7 @@ async def test_only_the_deposit_and_its_fee_are_charged_and_paid_out(platform: P
     assert await platform.reconcile() == {}
 
 
+@pytest.mark.smoke
 @pytest.mark.parametrize("is_grouped", [False, True], ids=["transactions", "group commit"])
 async def test_concurrent_buyers_never_share_a_table(
     platform: Platform, *, is_grouped: bool
@@ -100,6 +101,7 @@ async def test_unassigned_party_makes_room_and_an_assigned_one_does_not(platform
         await lounge.assign(four, "Booth")
 
 
+@pytest.mark.smoke
 async def test_concurrent_assignments_give_a_table_to_one_party(platform: Platform) -> None:
     lounge = await Lounge.open(platform, SMALL, BOOTH)
     orders = [await lounge.book(4) for _ in range(2)]
