@@ -56,6 +56,7 @@ async def account(keycloak: Keycloak, name: str) -> dict[str, Any]:
     return data
 
 
+@pytest.mark.smoke
 async def test_password_change_revokes_all_other_sessions(
     product: Client,
 ) -> None:
