@@ -72,7 +72,8 @@ def extended_paths() -> frozenset[Path]:
 
 def is_extended(path: Path, markers: Iterable[str]) -> bool:
     """Return whether `make test` and CI leave out a test with this file and these markers."""
-    return ALWAYS_RUN.isdisjoint(markers) and not extended_paths().isdisjoint((path, *path.parents))
+    is_listed = bool(extended_paths() & {path, *path.parents})
+    return is_listed and ALWAYS_RUN.isdisjoint(markers)
 
 
 def suite_of(item: pytest.Function) -> str:
