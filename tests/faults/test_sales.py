@@ -34,6 +34,7 @@ COMPONENTS = ("ticketing", "mongod", "payments", "rabbitmq")
 SHORT_COMPONENTS = ("ticketing", "mongod", "payments")
 CONCURRENT_CHECKOUTS = 1_000
 CAPACITY = 100
+MAX_ATTEMPTS = 100
 RUNS = 3 if SHORT else 20
 NOTIFIED_SECONDS = 15
 ABANDONED = 12
@@ -227,19 +228,27 @@ async def test_concurrent_checkouts_sell_each_ticket_once_and_reject_the_rest(
             itertools.cycle(requests),
             strict=False,
         )
-        responses = await asyncio.gather(*(_status(port, request) for _, port, request in attempts))
-        assert Counter(responses) == {201: CAPACITY, 409: CONCURRENT_CHECKOUTS - CAPACITY}
-    assert (await shop.final_statement()).problems == []
+        statuses = Counter[int]()
+        await asyncio.gather(*(_send(port, request, statuses) for _, port, request in attempts))
+        report.note(f"responses to {CONCURRENT_CHECKOUTS} concurrent checkouts: {dict(statuses)}")
+        assert statuses[201] + statuses[409] == CONCURRENT_CHECKOUTS, statuses
+        # A starved machine can time out a commit. After its 503, the ticket may be sold.
+        assert CAPACITY - statuses[503] <= statuses[201] <= CAPACITY, statuses
+    totals = await shop.final_statement()
+    assert totals.problems == []
+    assert [ticket_type.sold for ticket_type in totals.types] == [CAPACITY] * RUNS
     # Notifications lag behind sales. Wait for them, so that the next test has empty queues.
     assert await checker.settle(seconds=SETTLED_SECONDS + RUNS * NOTIFIED_SECONDS) == []
 
 
-async def _status(port: int, request: bytes) -> int:
-    """Send a request on a new connection and return its status code. Retry on 429."""
-    while True:
+async def _send(port: int, request: bytes, statuses: Counter[int]) -> None:
+    """Send a request on a new connection, repeat it after a 429 or 503, and count each status."""
+    for _ in range(MAX_ATTEMPTS):
         async with connections(port, 1) as (connection,):
-            if (status := await connection.status(request)) != 429:
-                return status
+            status = await connection.status(request)
+        statuses[status] += 1
+        if status not in {429, 503}:
+            return
         await asyncio.sleep(1)
 
 

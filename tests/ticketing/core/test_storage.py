@@ -2,6 +2,7 @@
 
 import asyncio
 import contextvars
+from unittest.mock import patch
 
 import pytest
 from msgspec.structs import replace
@@ -91,6 +92,18 @@ async def test_transaction_timeout_becomes_429_only_if_database_is_reachable(
     with pytest.raises(ConnectionFailure):
         await LoadSheddingCommit(unreachable)(time_out)
     await unreachable.close()
+
+
+async def test_group_that_times_out_shares_one_ping(database: Mongo) -> None:
+    async def time_out() -> None:
+        raise ExecutionTimeout("operation would exceed time limit")
+
+    commit = LoadSheddingCommit(database)
+    with patch.object(database, "ping", wraps=database.ping) as ping:
+        members = (commit(time_out) for _ in range(commit.max_group_size))
+        errors = await asyncio.gather(*members, return_exceptions=True)
+    assert {type(error) for error in errors} == {TooManyRequestsError}
+    assert ping.await_count == 1
 
 
 async def test_ending_event_holds_skips_orders_with_processing_payment(

@@ -1,20 +1,18 @@
 """Turns transaction timeouts caused by write contention into HTTP 429 responses."""
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from contextlib import nullcontext
 from typing import Final, TypeVar
 
-import pymongo
 from pymongo.errors import PyMongoError
 
 from services.contracts.errors import TooManyRequestsError
-from services.kit.runtime.batching import HoldLock
+from services.kit.runtime.batching import Batcher, HoldLock
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Mongo
 
 T = TypeVar("T")
 RETRY_SECONDS: Final = 1
-PING_SECONDS: Final = 2.0
 
 
 class LoadSheddingCommit(GroupCommit):
@@ -26,6 +24,12 @@ class LoadSheddingCommit(GroupCommit):
     def __init__(self, database: Mongo, *, hold_lock: HoldLock = nullcontext) -> None:
         super().__init__(database, hold_lock=hold_lock)
         self._database = database
+        # A group fails together. Separate pings would each wait for a new connection, and time out.
+        self._ping = Batcher(self._ping_once, max_size=self.max_group_size)
+
+    async def _ping_once(self, callers: Sequence[None]) -> Sequence[None]:
+        await self._database.ping()
+        return callers
 
     async def __call__(self, work: Callable[[], Awaitable[T]]) -> T:
         """Run `work` in a transaction shared with concurrent calls, and return its result.
@@ -40,8 +44,7 @@ class LoadSheddingCommit(GroupCommit):
             if isinstance(error, PyMongoError) and not _is_aborted_by_timeout(error):
                 raise
             # An outage also causes timeouts. Ping first, because a 429 would not trigger an alert.
-            with pymongo.timeout(PING_SECONDS):
-                await self._database.ping()
+            await self._ping(None)
             message = "too many purchases in progress: try again"
             raise TooManyRequestsError(message, retry_after=RETRY_SECONDS) from error
 
