@@ -149,8 +149,9 @@ def on_call(etn: Installation, public: GatewayClient, measurements: Measurements
 
 
 def test_fresh_install_raises_no_alert(on_call: OnCall) -> None:
-    # kind's volumes report the free space of the host's disk.
-    fired = 'max_over_time(ALERTS{alertstate="firing",severity!="none",alertname!~".*Filling"}[1h])'
+    # These alerts measure the host: its free disk space, and its speed while demo data is loaded.
+    other_alerts = 'severity!="none",alertname!~".*(Filling|Slow)"'
+    fired = f'max_over_time(ALERTS{{alertstate="firing",{other_alerts}}}[1h])'
     time.sleep(90)  # The last requests of the seed Job must be scraped and evaluated.
     assert on_call.query(fired) == []
     assert on_call.query('ALERTS{alertname="Watchdog",alertstate="firing"}')
