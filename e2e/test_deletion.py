@@ -123,9 +123,9 @@ def test_deletion_orphans_objects_on_unreachable_backends(
     second.delete()
     second.wait_until_deleted(200)
     measurements.record("deleted without its backends", time.monotonic() - started, 150)
-    (note,) = second.event_messages("Orphaned")
-    assert f"rabbitmq/vhost/{second.unique_name}" in note
-    assert f"keycloak/realm/{second.unique_name}" in note
+    notes = " ".join(second.event_messages("Orphaned"))
+    assert f"rabbitmq/vhost/{second.unique_name}" in notes
+    assert f"keycloak/realm/{second.unique_name}" in notes
 
 
 def test_differing_realm_is_adopted_only_with_policy_always(

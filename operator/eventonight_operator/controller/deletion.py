@@ -1,6 +1,7 @@
 """Deletes an installation in dependency order. Non-empty queues block the deletion."""
 
 import asyncio
+import textwrap
 from collections.abc import Mapping, Sequence
 
 import msgspec
@@ -10,7 +11,7 @@ from eventonight_operator.controller.installation import Installation
 from eventonight_operator.controller.system_runs import build_context
 from eventonight_operator.engine.inventory import Inventory, entries_for_system
 from eventonight_operator.engine.system import System
-from eventonight_operator.kube.events import Kind
+from eventonight_operator.kube.events import MAX_NOTE_BYTES, Kind
 from eventonight_operator.reconcile import Outcome
 from eventonight_operator.runtime.timestamps import age
 from eventonight_operator.status.status_store import StatusStore
@@ -128,10 +129,14 @@ async def _classify(
 
 def final_events(progress: Progress, retained: Sequence[str]) -> list[tuple[Kind, str, str]]:
     """Return the Kubernetes events that list orphaned and retained objects after a deletion."""
-    events: list[tuple[Kind, str, str]] = []
-    if progress.orphans:
-        message = f"could not be removed and are left behind: {', '.join(progress.orphans)}"
-        events.append(("Warning", "Orphaned", message))
-    if retained:
-        events.append(("Normal", "Retained", f"retained: {', '.join(retained)}"))
-    return events
+    orphaned = _notes("could not be removed and are left behind: ", progress.orphans)
+    return [
+        *(("Warning", "Orphaned", note) for note in orphaned),
+        *(("Normal", "Retained", note) for note in _notes("retained: ", retained)),
+    ]
+
+
+def _notes(prefix: str, entries: Sequence[str]) -> list[str]:
+    """List the entries in as many notes as needed, because an event's note is limited in size."""
+    lines = textwrap.wrap(", ".join(entries), MAX_NOTE_BYTES - len(prefix), break_on_hyphens=False)
+    return [prefix + line.removesuffix(",") for line in lines]

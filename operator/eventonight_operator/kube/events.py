@@ -8,7 +8,7 @@ from typing import Literal
 from eventonight_operator.kube.client import MANAGER, Kube, KubeError
 from eventonight_operator.spec import EvenToNight
 
-MAX_CHARACTERS = 1_024
+MAX_NOTE_BYTES = 1_024
 Kind = Literal["Normal", "Warning"]
 
 
@@ -30,7 +30,7 @@ class EventRecorder:
             "type": kind,
             "reason": reason,
             "action": "Reconcile",
-            "note": note[:MAX_CHARACTERS],
+            "note": note.encode()[:MAX_NOTE_BYTES].decode(errors="ignore"),
             "reportingController": MANAGER,
             "reportingInstance": self._instance[:128],
             "regarding": {

@@ -146,13 +146,10 @@ async def test_deletion_orphans_objects_on_unreachable_backends(installation: In
         await proxy.block()
     await installation.delete("eventonights", NAME)
     assert 90 < await wait_until_deleted(installation, 150) < 150
-    notes = [
-        event["note"]
-        for event in await installation.items("events")
-        if event["reason"] == "Orphaned"
-    ]
-    assert f"rabbitmq/vhost/{installation.unique_name}" in notes[0]
-    assert f"keycloak/realm/{installation.unique_name}" in notes[0]
+    events = await installation.items("events")
+    notes = " ".join(event["note"] for event in events if event["reason"] == "Orphaned")
+    assert f"rabbitmq/vhost/{installation.unique_name}" in notes
+    assert f"keycloak/realm/{installation.unique_name}" in notes
     for proxy in proxies:
         await proxy.close()
 
