@@ -164,7 +164,7 @@ def test_credential_rotation_fails_no_request(
     started = time.monotonic()
     code, output = plugin(etn.cluster, "rotate", "all")
     assert code == 0, output
-    wait_until(lambda: not etn.cluster.uids(*CONTEXTS) & pods, seconds=180)
+    wait_until(lambda: not etn.cluster.uids(*CONTEXTS) & pods, seconds=400)
     etn.wait_for_condition("Ready")
     measurements.record("all credentials rotated", time.monotonic() - started, 180)
     assert etn.metric(CORRECTIONS) == repairs

@@ -69,7 +69,7 @@ spec:
           httpGet: {path: /healthz, port: http}
           periodSeconds: 2
           timeoutSeconds: 5
-          failureThreshold: 90
+          failureThreshold: 150
         livenessProbe:
           httpGet: {path: /healthz, port: http}
           periodSeconds: 15

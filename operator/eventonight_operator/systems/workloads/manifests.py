@@ -46,7 +46,8 @@ GRACE_SECONDS = LINGER_SECONDS + DRAIN_SECONDS + 10
 # and one lost packet can delay a lookup by 30 seconds.
 DNS = {"ndots": "2", "timeout": "2", "attempts": "3"}
 PROGRESS_SECONDS = 180
-START_SECONDS = 120
+# If all services start together on one busy node, ticketing can need more than two minutes.
+START_SECONDS = 300
 HISTORY = 3
 
 
