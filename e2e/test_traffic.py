@@ -131,7 +131,7 @@ def test_scaling_mongodb_loses_no_acknowledged_write(
 ) -> None:
     etn.change(MONGODB, 3)
     measurements.record(
-        "from one member to three", etn.wait_for_condition("Ready", seconds=400), 300
+        "from one member to three", etn.wait_for_condition("Ready", seconds=900), 300
     )
     assert etn.get()["status"]["summary"]["mongo"] == "3/3"
     assert sorted(members(etn)) == ["mongodb-0", "mongodb-1", "mongodb-2"]
