@@ -44,13 +44,14 @@ class MessageBurst(threading.Thread):
         """Return the IP addresses of active consumers. Assert at most one per partition."""
         with self._etn.broker() as broker:
             consumers = broker.get(f"consumers/{self._vhost}").raise_for_status().json()
+        # RabbitMQ lists a new consumer before it has collected the details of its channel.
         active = [
-            (consumer["queue"]["name"], consumer["channel_details"]["peer_host"])
+            (consumer["queue"]["name"], (consumer["channel_details"] or {}).get("peer_host"))
             for consumer in consumers
             if consumer["active"] and consumer["queue"]["name"].startswith(f"{QUEUE}.")
         ]
         assert max(Counter(queue for queue, _ in active).values(), default=0) <= 1, active
-        return {pod for _, pod in active}
+        return {pod for _, pod in active if pod}
 
     def waiting(self) -> int:
         """Return the number of unprocessed messages in all partitions."""
