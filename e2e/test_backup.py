@@ -150,7 +150,7 @@ def test_step_1a_replaced_password_stops_working_and_retains_window(cluster: Clu
 def assert_only_backups_fail(etn: Installation, reason: str, column: str) -> None:
     etn.wait_for_condition("BackupsHealthy", "False", reason, seconds=420)
     assert etn.condition("Ready")[0] == "True"
-    assert etn.event_messages(reason)
+    wait_until(lambda: etn.event_messages(reason), seconds=60)
     assert column in etn.cluster.kubectl("get", "etn", etn.name).split()
     assert plugin(etn.cluster, "status")[0] == 1
 

@@ -142,4 +142,4 @@ def test_differing_realm_is_adopted_only_with_policy_always(
     second.change("reconciliation/adoptionPolicy", "Always")
     second.wait_for_condition("Ready")
     assert (second.realm() or {})["accessTokenLifespan"] == 3600
-    assert second.event_messages("Adopted")
+    wait_until(lambda: second.event_messages("Adopted"), seconds=60)

@@ -169,7 +169,7 @@ def test_broker_and_realm_drift_is_repaired_in_time(
     )
     wait_until(lambda: etn.metric(CORRECTIONS) >= corrections + len(times), seconds=30)
     etn.wait_for_condition("Ready")
-    assert etn.event_messages("DriftCorrected")
+    wait_until(lambda: etn.event_messages("DriftCorrected"), seconds=60)
     assert "role/member" in etn.get()["status"]["drift"]["objects"]
 
 

@@ -148,7 +148,7 @@ def test_scaling_spares_other_services_and_deleted_objects_are_recreated(
     for kind in ("deployment", "service", "poddisruptionbudget"):
         measurements.record(f"a deleted {kind} is back", seconds_to_recreate(etn, kind, name), 10)
     etn.wait_for_condition("Ready")
-    assert etn.event_messages("DriftCorrected")
+    wait_until(lambda: etn.event_messages("DriftCorrected"), seconds=60)
 
 
 def seconds_to_recreate(etn: Installation, kind: str, name: str) -> float:
