@@ -149,7 +149,7 @@ def on_call(etn: Installation, public: GatewayClient, measurements: Measurements
 
 
 def test_fresh_install_raises_no_alert(on_call: OnCall) -> None:
-    # These alerts measure the host: its free disk space, and its speed while demo data is loaded.
+    # Ignore alerts about the host: its free disk space, and its speed while demo data is loaded.
     other_alerts = 'severity!="none",alertname!~".*(Filling|Slow)"'
     fired = f'max_over_time(ALERTS{{alertstate="firing",{other_alerts}}}[1h])'
     time.sleep(90)  # The last requests of the seed Job must be scraped and evaluated.

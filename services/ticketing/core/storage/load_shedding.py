@@ -24,10 +24,11 @@ class LoadSheddingCommit(GroupCommit):
     def __init__(self, database: Mongo, *, hold_lock: HoldLock = nullcontext) -> None:
         super().__init__(database, hold_lock=hold_lock)
         self._database = database
-        # A group fails together. Separate pings would each wait for a new connection, and time out.
+        # All members of a group fail at once. With one ping each, the pings would time out too.
         self._ping = Batcher(self._ping_once, max_size=self.max_group_size)
 
     async def _ping_once(self, callers: Sequence[None]) -> Sequence[None]:
+        """Send one ping for all callers. `Batcher` expects one result for each of them."""
         await self._database.ping()
         return callers
 
