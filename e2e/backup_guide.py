@@ -60,7 +60,9 @@ def log(message: str) -> None:
 
 
 def code_blocks(heading: str, language: str, page: str = "backup.md") -> list[str]:
-    section = (ROOT / "docs" / page).read_text().split(f"# {heading}\n")[1].split("\n#")[0]
+    """Return the code blocks between a heading of a page in docs/ and the next heading."""
+    # A line with a single `#` is a comment in a block.
+    section = (ROOT / "docs" / page).read_text().split(f"# {heading}\n")[1].split("\n##")[0]
     blocks = re.findall(rf"```{language}\n(.*?)```", section, re.DOTALL)
     assert blocks, f"docs/{page}: {heading} has no {language} block"
     return [textwrap.dedent(block) for block in blocks]

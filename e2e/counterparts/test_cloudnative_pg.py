@@ -1,8 +1,6 @@
 """A site whose accounts are stored in a Cluster of the real CloudNativePG operator."""
 
 import json
-import re
-import textwrap
 import time
 import uuid
 from collections.abc import Iterator
@@ -26,9 +24,8 @@ DATABASE = ("clusters.postgresql.cnpg.io", "keycloak-db")
 
 def documented_values() -> Object:
     """Return the values of docs/install.md that enable CloudNativePG."""
-    blocks = re.findall(r"(?s)```yaml\n(.*?)```", (guide.ROOT / "docs/install.md").read_text())
-    (block,) = (block for block in blocks if "cloudNativePG:" in block)
-    return {"postgres": yaml.safe_load(textwrap.dedent(block))["postgres"]}
+    block = guide.code_block("Replicate PostgreSQL and images", "yaml", "install.md")
+    return {"postgres": yaml.safe_load(block)["postgres"]}
 
 
 @pytest.fixture

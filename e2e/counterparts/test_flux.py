@@ -1,14 +1,13 @@
 """A site that Flux installs from docs/guides/gitops.md, and that then updates itself."""
 
 import json
-import re
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 import yaml
 
-from e2e.backup_guide import log
+from e2e.backup_guide import code_blocks, log
 from e2e.cluster import Cluster, Object, wait_until
 from e2e.counterparts import flux, scratch
 from e2e.installation import KIND, Installation
@@ -25,8 +24,7 @@ RELEASE = ("helmrelease", "etn")
 
 def documented_objects(values: Object) -> list[Object]:
     """Return the guide's sources and releases, with the test's registry, namespace and values."""
-    section = (registry.ROOT / "docs/guides/gitops.md").read_text().split("\n## Flux\n")[1]
-    text = re.findall(r"(?s)```yaml\n(.*?)```", section)[0]
+    text = code_blocks("Flux", "yaml", "guides/gitops.md")[0]
     text = text.replace("registry.example/eventonight", CURRENT.prefix)
     objects: list[Object] = list(yaml.safe_load_all(text))
     values_by_release = {"etn-operator": scratch.OPERATOR_VALUES, "etn": values}

@@ -3,7 +3,6 @@
 import asyncio
 import contextlib
 import functools
-import re
 import subprocess
 import uuid
 from collections.abc import AsyncIterator, Iterator
@@ -16,6 +15,7 @@ import pytest
 import yaml
 
 from client import eventually, picture
+from e2e.backup_guide import code_block, code_blocks
 from e2e.cluster import Cluster, GatewayClient, Object, wait_until
 from e2e.counterparts import traefik
 from e2e.counterparts.traefik import HOST, Controller
@@ -29,6 +29,7 @@ from services.users.application.throttle import ACCOUNT_AND_IP_LIMIT
 pytestmark = [pytest.mark.long, pytest.mark.counterparts]
 
 ROOT = Path(__file__).parents[2]
+GUIDE = "install.md"
 ROLLOUT_SECONDS = 900
 # Longer than the read timeouts of the controller and of the gateway.
 HOLD_SECONDS = 70
@@ -44,17 +45,12 @@ TEST_VALUES: Object = {
 }
 
 
-def code_blocks(heading: str, language: str) -> list[str]:
-    section = (ROOT / "docs/install.md").read_text().split(f"# {heading}\n")[1].split("\n#")[0]
-    return re.findall(rf"(?s)```{language}\n(.*?)```", section)
-
-
 def documented_values(routing: str) -> Object:
     """Return the routing values of the production example, with the guide's own certificate."""
-    production = yaml.safe_load(code_blocks("Prepare a production site", "yaml")[0])
+    production = yaml.safe_load(code_block("Prepare a production site", "yaml", GUIDE))
     values = {key: production[key] for key in ("host", "scheme", "ingress", "tls", "gateway")}
-    (certificate,) = code_blocks("Certificates", "yaml")
-    own_gateway, shared_gateway = code_blocks("Gateway API", "yaml")
+    certificate = code_block("Certificates", "yaml", GUIDE)
+    own_gateway, shared_gateway = code_blocks("Gateway API", "yaml", GUIDE)
     blocks = {
         INGRESS: [certificate],
         OWN_GATEWAY: [certificate, own_gateway],
@@ -82,7 +78,7 @@ def upgrade(cluster: Cluster, values: Object, folder: Path) -> None:
 def controller(cluster: Cluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Controller]:
     """The controller. The site's namespace has the certificate, stored as the guide describes."""
     with traefik.controller(cluster, tmp_path_factory.mktemp("traefik")) as running:
-        (command,) = code_blocks("Certificates", "console")
+        command = code_block("Certificates", "console", GUIDE)
         options = [f"--context={cluster.context}", f"--namespace={cluster.namespace}"]
         subprocess.run(
             [*command.split(), *options], cwd=running.certificates, check=True, timeout=60
